@@ -107,6 +107,12 @@ public sealed interface Operation permits Operation.NewTerm, Operation.Batch, Gr
             return Instant.ofEpochSecond(bytes.getLong(17), bytes.getInt(25));
         }
 
+        /// Tells this batch from one that another log has at the same index.
+        public long fingerprint() {
+            ByteBuffer bytes = ByteBuffer.wrap(encoded);
+            return number() ^ (bytes.getLong(17) << 32) ^ bytes.getInt(25);
+        }
+
         boolean setsClock() {
             return EntryCodec.setsClock(encoded[HEADER]);
         }

@@ -241,7 +241,7 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public CompletableFuture<SnapshotContent> state() {
-        return parts.state.askForState();
+        return parts.state.askForState().thenApply(AppliedState::content);
     }
 
     @Override

@@ -42,13 +42,15 @@ final class ReplicatedState implements Replica {
     private final EntrySplitter entries;
     private final StoreDigest digest;
     private final DigestLog digests = new DigestLog();
-    private final Queue<CompletableFuture<SnapshotContent>> askedForState = new ConcurrentLinkedQueue<>();
+    private final Queue<CompletableFuture<AppliedState>> askedForState = new ConcurrentLinkedQueue<>();
     private @Nullable OwnHistory history;
     private @Nullable V3Replica v3;
     private @Nullable VersionGuard versions;
     private @Nullable StoreImage known;
     private long savedWeight;
     private long snapshotsLoaded;
+    private long appliedIndex;
+    private long fingerprint;
 
     /// @param keyspace has the requests that wait for entries
     ReplicatedState(long self, Store store, LogClock clock, ReplicatedKeyspace keyspace) {
@@ -87,6 +89,8 @@ final class ReplicatedState implements Replica {
         if (history != null) {
             history.applying(batch, raftIndex);
         }
+        appliedIndex = raftIndex;
+        fingerprint = batch.fingerprint();
         List<Command> commands = batch.takeCommands();
         EntrySplitter.Split split = entries.apply(raftIndex, new Entry(batch.time(), commands));
         recordDigest(raftIndex);
@@ -170,8 +174,8 @@ final class ReplicatedState implements Replica {
     }
 
     /// See [MemberStores#state]. May be called from any thread.
-    CompletableFuture<SnapshotContent> askForState() {
-        var state = new CompletableFuture<SnapshotContent>();
+    CompletableFuture<AppliedState> askForState() {
+        var state = new CompletableFuture<AppliedState>();
         askedForState.add(state);
         return state;
     }
@@ -179,9 +183,9 @@ final class ReplicatedState implements Replica {
     /// Call often.
     void tick() {
         while (!askedForState.isEmpty() && !keyspace.isEmptied() && !(v3 != null && v3.isAheadOf(v3Mark()))) {
-            CompletableFuture<SnapshotContent> asked = askedForState.remove();
-            SnapshotContent content = content(true);
-            content.whenReady(() -> asked.complete(content));
+            CompletableFuture<AppliedState> asked = askedForState.remove();
+            var state = new AppliedState(appliedIndex, fingerprint, store.index(), v3Mark(), content(true));
+            state.content().whenReady(() -> asked.complete(state));
         }
     }
 
@@ -214,6 +218,8 @@ final class ReplicatedState implements Replica {
         known = null;
         return () -> {
             entries.restore(state);
+            appliedIndex = raftIndex;
+            fingerprint = 0;
             snapshotsLoaded++;
             if (v3 != null) {
                 v3.installed();

@@ -6,6 +6,7 @@ import io.muster.grpc.v3.HashKVResponse;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.StoreImage;
+import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.keyspace.wire.V3Dump;
 import io.muster.member.bolt.BoltNames;
@@ -13,7 +14,9 @@ import io.muster.member.bolt.BoltPages;
 import io.muster.member.bolt.BoltRevision;
 import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccView;
+import io.muster.mvcc.ReplayRows;
 import io.muster.mvcc.api.Result;
+import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.BackendDump;
 import io.muster.mvcc.disk.RocksDirectory;
 import io.muster.offline.etcd.BoltFile;
@@ -52,6 +55,16 @@ public final class BoltSnapshot implements Closeable {
     public interface Observer {
         /// `total` is 0 if it is unknown.
         void at(String step, long done, long total);
+
+        /// A sink that reports the bytes that it passes on.
+        default ByteSink of(String step, long total, ByteSink to) {
+            long[] done = {0};
+            return (bytes, offset, count) -> {
+                to.take(bytes, offset, count);
+                done[0] += count;
+                at(step, done[0], total);
+            };
+        }
     }
 
     /// What the SHA-256 at the end of a file says.
@@ -168,6 +181,23 @@ public final class BoltSnapshot implements Closeable {
                 .view();
     }
 
+    /// See `BoltExport.forReplay`; empty for another file.
+    public byte[] replayLabel() throws IOException {
+        return db.find(BoltNames.REPLAY, BoltNames.LABEL, ByteString::toByteArray)
+                .orElse(new byte[0]);
+    }
+
+    /// Fills an empty backend from a file with a [#replayLabel] and v3 data, so that the log can continue on it.
+    public void loadForReplay(Backend into) throws IOException {
+        var _ = BoltImport.load(db, into, (done, total) -> observer.at("converting", done, total));
+        ReplayRows rows = new ReplayRows(into);
+        db.forEach(BoltNames.REPLAY, row -> {
+            if (!row.key().toStringUtf8().equals(BoltNames.LABEL)) {
+                rows.add(row.key().toByteArray(), row.value().toByteArray());
+            }
+        });
+    }
+
     public long fileSize() throws IOException {
         return Files.size(file);
     }
@@ -230,12 +260,7 @@ public final class BoltSnapshot implements Closeable {
                         new RocksDirectory(scratch.directory().resolve("v3"));
                 MvccView view = convert(directory)) {
             SnapshotContent rows = out -> BackendDump.write(view.tables(), out);
-            long[] written = {0};
-            SnapshotFile.State observed = to -> rows.copyTo((bytes, offset, count) -> {
-                to.take(bytes, offset, count);
-                written[0] += count;
-                observer.at("writing", written[0], 0);
-            });
+            SnapshotFile.State observed = to -> rows.copyTo(observer.of("writing", 0, to));
             target.take(new V3Dump(0, view.state().revision(), view.state().keys(), 0, observed));
         }
     }

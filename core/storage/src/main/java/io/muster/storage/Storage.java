@@ -252,17 +252,24 @@ public final class Storage implements AutoCloseable {
 
     /// Protects the entries from this index on, and the snapshot at exactly this index, from pruning.
     public Pin pin(long index) {
-        Pin pin = new Pin(index);
+        return pin(index, Long.MAX_VALUE);
+    }
+
+    /// A pin that is ignored while it protects more than `maxBytes` of the log.
+    public Pin pin(long index, long maxBytes) {
+        Pin pin = new Pin(index, maxBytes);
         pins.add(pin);
         return pin;
     }
 
-    /// The protection of data that another member is receiving. It ends with the process, and is ignored when the
+    /// The protection of data that a peer or a backup needs. It ends with the process, and is ignored when the
     /// disk is short of space. May be used from any thread.
     public final class Pin implements AutoCloseable {
+        private final long maxBytes;
         private volatile long index;
 
-        private Pin(long index) {
+        private Pin(long index, long maxBytes) {
+            this.maxBytes = maxBytes;
             this.index = index;
         }
 
@@ -282,7 +289,12 @@ public final class Storage implements AutoCloseable {
     public Snapshot save(SnapshotDraft draft) throws IOException {
         Snapshot saved = snapshots.add(draft);
         unsavedBytes = 0;
-        prune(retention, pins.stream().map(pin -> pin.index).toList());
+        prune(
+                retention,
+                pins.stream()
+                        .filter(pin -> log.bytesFrom(pin.index) <= pin.maxBytes)
+                        .map(pin -> pin.index)
+                        .toList());
         return saved;
     }
 

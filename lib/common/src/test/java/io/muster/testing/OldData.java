@@ -50,6 +50,9 @@ public final class OldData {
     /// all v3 keys.
     public static final String OF_4BB08AA4 = "muster-4bb08aa4.zip";
 
+    /// A continuous backup of format 1: a snapshot and changes, with v2 and v3 keys, a lease and a user.
+    public static final String BACKUP_1 = "backup-1.zip";
+
     private OldData() {}
 
     /// Lays one down.

@@ -35,10 +35,19 @@ public final class Prerequisites {
 
     /// A program on the PATH. Skips the current test if there is none.
     public static Path program(String name, String debianPackage) {
+        return find(name, "Debian: apt-get install " + debianPackage);
+    }
+
+    /// The same for a program that Debian lacks.
+    public static Path program(String name) {
+        return find(name, "run ./muster setup");
+    }
+
+    private static Path find(String name, String remedy) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(directory -> Path.of(directory, name))
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseThrow(() -> skip(name + " is not installed (Debian: apt-get install " + debianPackage + ")"));
+                .orElseThrow(() -> skip(name + " is not installed (" + remedy + ")"));
     }
 }

@@ -9,6 +9,7 @@ import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.member.v3.V3Snapshot;
 import io.muster.mvcc.MvccView;
+import io.muster.mvcc.ReplayRows;
 import io.muster.mvcc.auth.AuthState;
 import io.muster.mvcc.lease.Leases;
 import io.muster.storage.SnapshotContent;
@@ -25,12 +26,23 @@ import org.jspecify.annotations.Nullable;
 public final class BoltExport {
     private final SnapshotFile.State v2;
     private final @Nullable MvccView v3;
+    private final byte @Nullable [] label;
 
     /// @param v2 writes a [SnapshotFile]
     /// @param v3 null if v3 was never used
     public BoltExport(SnapshotFile.State v2, @Nullable MvccView v3) {
+        this(v2, v3, null);
+    }
+
+    private BoltExport(SnapshotFile.State v2, @Nullable MvccView v3, byte @Nullable [] label) {
         this.v2 = v2;
         this.v3 = v3;
+        this.label = label;
+    }
+
+    /// The same export with the [ReplayRows], and with a label that says where the log continues.
+    public BoltExport forReplay(byte[] label) {
+        return new BoltExport(v2, v3, label);
     }
 
     /// The export of a member's state, until that is released.
@@ -73,6 +85,14 @@ public final class BoltExport {
         file.bucket(BoltNames.MEMBERS_REMOVED, _ -> {});
         add(file, BoltNames.META, BoltExport::compaction);
         file.bucket(BoltNames.V2, this::v2Pieces);
+        if (label != null) {
+            file.bucket(BoltNames.REPLAY, bucket -> {
+                bucket.put(BoltNames.LABEL, label);
+                if (v3 != null) {
+                    ReplayRows.export(v3.tables(), bucket::put);
+                }
+            });
+        }
     }
 
     private void add(BoltWriter file, String name, BiConsumer<MvccView, BoltWriter.Tree> entries) {

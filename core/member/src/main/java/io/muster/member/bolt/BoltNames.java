@@ -16,6 +16,12 @@ public final class BoltNames {
     /// Muster's own bucket: a `SnapshotFile` with the v2 state, in pieces under their 8-byte numbers.
     public static final String V2 = "muster";
 
+    /// Only in the snapshots of a continuous backup: what applying the log after them needs.
+    public static final String REPLAY = "muster_replay";
+
+    /// The first key of [#REPLAY].
+    public static final String LABEL = "LABEL";
+
     /// The size of each piece but the last. With its key and headers, it fills 16 pages.
     public static final int V2_PIECE_BYTES = (64 << 10) - 64;
 

@@ -1,6 +1,7 @@
 package io.muster.member.v3;
 
 import io.muster.keyspace.store.StoreImage;
+import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.SnapshotCodec;
 import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.keyspace.wire.V3Header;
@@ -25,16 +26,21 @@ public final class StoreBytes {
 
     public static void copy(SnapshotFile.State from, OutputStream to) throws IOException {
         try {
-            from.writeTo((bytes, offset, count) -> {
-                try {
-                    to.write(bytes, offset, count);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
+            from.writeTo(sink(to));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
+    }
+
+    /// Writes to a stream, with unchecked faults.
+    public static ByteSink sink(OutputStream to) {
+        return (bytes, offset, count) -> {
+            try {
+                to.write(bytes, offset, count);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        };
     }
 
     /// Reads a state, with or without a [V3Header].

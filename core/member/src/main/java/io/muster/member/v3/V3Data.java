@@ -186,10 +186,20 @@ public final class V3Data implements AutoCloseable {
             return NOTHING;
         }
         requireAt(entry.previous());
+        return store.apply(
+                entry.index(),
+                entry.time(),
+                commands(entry),
+                entry.rules(),
+                withEvents,
+                entry.leastRevision(),
+                progress);
+    }
+
+    public static List<V3Command> commands(V3Entry entry) {
         List<V3Command> commands = new ArrayList<>(entry.commands().size());
         entry.commands().forEach(command -> commands.add(parse(command)));
-        return store.apply(
-                entry.index(), entry.time(), commands, entry.rules(), withEvents, entry.leastRevision(), progress);
+        return commands;
     }
 
     public static boolean enablesAuth(V3Entry entry) {
@@ -236,7 +246,7 @@ public final class V3Data implements AutoCloseable {
     }
 
     /// The rows of a view, as long as it is open.
-    static V3Dump dump(MvccView view, V3Mark mark) {
+    public static V3Dump dump(MvccView view, V3Mark mark) {
         MvccState state = view.state();
         SnapshotContent rows = out -> BackendDump.write(view.tables(), out);
         return new V3Dump(mark.clockMillis(), state.revision(), state.keys(), 0, rows::copyTo);

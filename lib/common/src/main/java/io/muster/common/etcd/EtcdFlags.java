@@ -24,6 +24,7 @@ public final class EtcdFlags {
                     clustering(),
                     discovery(),
                     proxy(),
+                    BackupFlags.ALL,
                     security(),
                     Etcd3Flags.tls(),
                     logging(),
@@ -35,6 +36,10 @@ public final class EtcdFlags {
 
     /// The flags that no etcd has. They also apply together with a configuration file.
     public static final Set<String> MUSTER_ONLY = Set.of(
+            BackupFlags.URL,
+            BackupFlags.KEY_FILE,
+            BackupFlags.MAX_LAG,
+            BackupFlags.RETENTION,
             "check-config",
             "client-timeout",
             "client-cert-allowed-cn",

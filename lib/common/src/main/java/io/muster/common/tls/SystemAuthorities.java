@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// The authorities that this machine trusts, which apply when no others are configured. They come from the
 /// places where etcd, etcdctl and all Go programs look for them. `SSL_CERT_FILE` sets another file,
 /// `SSL_CERT_DIR` other directories.
-final class SystemAuthorities {
+public final class SystemAuthorities {
     /// The files of Debian, Fedora, openSUSE, OpenELEC, CentOS and Alpine. The first existing one is used.
     private static final List<String> FILES = List.of(
             "/etc/ssl/certs/ca-certificates.crt",
@@ -29,7 +29,7 @@ final class SystemAuthorities {
     private SystemAuthorities() {}
 
     /// All authorities. On a machine without any, the set is empty and those of the runtime apply.
-    static Set<X509Certificate> of(Map<String, String> environment) {
+    public static Set<X509Certificate> of(Map<String, String> environment) {
         String file = environment.getOrDefault("SSL_CERT_FILE", "");
         String directories = environment.getOrDefault("SSL_CERT_DIR", "");
         Set<X509Certificate> found = new HashSet<>();

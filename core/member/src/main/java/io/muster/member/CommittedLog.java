@@ -1,0 +1,72 @@
+package io.muster.member;
+
+import io.muster.storage.LogRecord;
+import io.muster.storage.Storage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// A running member's state and WAL, for a reader that follows them on its own threads.
+public final class CommittedLog implements AutoCloseable {
+    private static final Duration STATE_TIMEOUT = Duration.ofMinutes(1);
+
+    private final MemberParts parts;
+    private final Storage.Pin pin;
+
+    /// Keeps up to `maxKeptBytes` of the log for the reader.
+    public CommittedLog(Member member, long maxKeptBytes) {
+        this.parts = member.parts();
+        this.pin = parts.storage.pin(firstIndex(), maxKeptBytes);
+    }
+
+    /// The state a moment from now.
+    public AppliedState state() throws IOException, InterruptedException {
+        CompletableFuture<AppliedState> asked = parts.state.askForState();
+        try {
+            return asked.get(STATE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (InterruptedException | ExecutionException | TimeoutException e) {
+            var _ = asked.thenAccept(AppliedState::close);
+            if (e instanceof InterruptedException interrupted) {
+                throw interrupted;
+            }
+            throw new IOException("the member is still loading or applying its data", e);
+        }
+    }
+
+    /// The first entry that [#read] finds.
+    public long firstIndex() {
+        return parts.storage.log().firstIndex();
+    }
+
+    /// Reads the entry `from`, and more while they fit `maxBytes`.
+    ///
+    /// @param through an entry that is applied
+    public List<LogRecord.Entry> read(long from, long through, int maxBytes) throws IOException {
+        return parts.storage.log().read(from, through, maxBytes);
+    }
+
+    /// Lets the member prune the entries before this one.
+    public void keepFrom(long index) {
+        pin.advance(index);
+    }
+
+    /// The directories whose disks the member needs.
+    public List<Path> directories() {
+        return List.of(parts.storage.log().directory(), parts.storage.v3().resolveSibling("."));
+    }
+
+    /// The free bytes that the member needs there.
+    public long wantedBytes() {
+        return parts.storage.wantedBytes();
+    }
+
+    @Override
+    public void close() {
+        pin.close();
+    }
+}
