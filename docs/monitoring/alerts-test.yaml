@@ -181,3 +181,19 @@ tests:
         eval_time: 61m
         exp_samples:
           - {labels: '{alertname="LearnerNotPromoted",instance="c"}', value: 1}
+
+  - name: a backup that has stopped on a, and one with a long lag and a single failure on b
+    interval: 1m
+    input_series:
+      - {series: 'muster_backup_age_seconds{job="muster",instance="a"}', values: 5+60x40}
+      - {series: 'muster_backup_max_lag_seconds{job="muster",instance="a"}', values: 10x40}
+      - {series: 'muster_backup_failures_total{job="muster",instance="a"}', values: 0+20x40}
+      - {series: 'muster_backup_age_seconds{job="muster",instance="b"}', values: 300x40}
+      - {series: 'muster_backup_max_lag_seconds{job="muster",instance="b"}', values: 600x40}
+      - {series: 'muster_backup_failures_total{job="muster",instance="b"}', values: 0 1x39}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="BackupBehind",instance="a"}', value: 1}
+          - {labels: '{alertname="BackupFailing",instance="a"}', value: 1}

@@ -115,3 +115,17 @@ groups:
         annotations:
           summary: "A machine has held the reboot lock for 30 minutes, which blocks other reboots"
           action: "Find the holder with locksmithctl status. Start that machine, or release its lock slot with locksmithctl unlock ID."
+      - alert: BackupBehind
+        expr: muster_backup_age_seconds > 3 * muster_backup_max_lag_seconds
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The newest backup that {{ $labels.instance }} knows of is {{ $value | humanizeDuration }} old"
+          action: "Run etcdctl doctor, which names the target's error. The backup then catches up by itself."
+      - alert: BackupFailing
+        expr: increase(muster_backup_failures_total[15m]) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps failing to write or clean up its backup"
+          action: "Run etcdctl doctor, which names the target's error."

@@ -33,6 +33,7 @@ final class MemberRules {
         }
         sections.stream().findFirst().ifPresent(member -> {
             timing(member, report);
+            new BackupRules(member, report).check();
             new BootstrapRules(member, deployment, report).check();
             new ClusterIdentityRules(member, deployment, report).check();
             new ListenRules(member, deployment, report).check();

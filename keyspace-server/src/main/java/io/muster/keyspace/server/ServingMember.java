@@ -23,6 +23,7 @@ import io.muster.keyspace.server.v04.MachineHeartbeat;
 import io.muster.keyspace.server.v04.MachineRemoval;
 import io.muster.keyspace.server.v04.MachineStart;
 import io.muster.member.Member;
+import io.muster.member.backup.BackupService;
 import io.muster.member.cluster.Membership;
 import io.muster.storage.DamagedData;
 import io.muster.storage.EtcdGuard;
@@ -52,7 +53,8 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             Optional<MachineHeartbeat> heartbeat,
             Optional<AddressPublisher> publisher,
             Optional<SecretUpkeep> secret,
-            Optional<RotationCatchUp> rotation) {
+            Optional<RotationCatchUp> rotation,
+            Optional<BackupService.Running> backup) {
         void close() {
             ready.close();
             rotation.ifPresent(RotationCatchUp::close);
@@ -60,6 +62,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             heartbeat.ifPresent(MachineHeartbeat::close);
             monitoring.ifPresent(MonitoringPort::close);
             api.close();
+            backup.ifPresent(BackupService.Running::close);
             secret.ifPresent(SecretUpkeep::close);
             v3.close();
         }
@@ -105,7 +108,12 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         V3Runtime v3 =
                 new V3Runtime(member, config.v3(), policy, launch.machine().scheduler(), meters);
         Optional<AddressPublisher> publisher = AddressPublisher.of(config, member, tls.toPeers());
-        var vitals = new VitalsSource(config, member, tls, policy, () -> publisher.flatMap(AddressPublisher::warning));
+        Optional<BackupService.Running> backup = config.backup()
+                .map(given -> given.service().start(member, origin, given.settings(), OffsetClock.ofProcess(), meters));
+        var vitals = new VitalsSource(
+                config, member, tls, policy, () -> publisher.flatMap(AddressPublisher::warning), () -> backup.map(
+                                BackupService.Running::warnings)
+                        .orElse(List.of()));
         member.report(vitals);
         new CertificateMeters(tls::expiries).bindTo(meters);
         Optional<SecretUpkeep> secret = SecretUpkeep.begin(
@@ -129,6 +137,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                     OffsetClock.ofProcess(),
                     meters);
         } catch (RuntimeException e) {
+            backup.ifPresent(BackupService.Running::close);
             secret.ifPresent(SecretUpkeep::close);
             v3.close();
             member.close();
@@ -140,6 +149,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             monitoring = startMonitoring(config.addresses().listenMetrics(), tls, api);
         } catch (StartFailure | RuntimeException e) {
             api.close();
+            backup.ifPresent(BackupService.Running::close);
             secret.ifPresent(SecretUpkeep::close);
             v3.close();
             member.close();
@@ -165,7 +175,8 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                                 config.peerUrls().getFirst()),
                         publisher,
                         secret,
-                        config.tls().secret().map(given -> new RotationCatchUp(config, given, member)))));
+                        config.tls().secret().map(given -> new RotationCatchUp(config, given, member)),
+                        backup)));
     }
 
     @Override

@@ -24,12 +24,14 @@ import java.util.stream.Stream;
 /// Collects this member's [Vitals].
 ///
 /// @param tokenWarning why the member may not publish at its discovery token
+/// @param backupWarnings those of the continuous backup
 record VitalsSource(
         ServerConfig config,
         Member member,
         ServerTlsSetup tls,
         V3Policy policy,
-        Supplier<Optional<Problem>> tokenWarning)
+        Supplier<Optional<Problem>> tokenWarning,
+        Supplier<List<Problem>> backupWarnings)
         implements Supplier<Vitals> {
     private static final String FLEET_UNIT = "/_coreos.com/fleet/job/any.service/object";
 
@@ -85,7 +87,11 @@ record VitalsSource(
     }
 
     private List<Problem> ownWarnings() {
-        return Stream.concat(new OpenPorts(config, tls).ofMember().stream(), tokenWarning.get().stream())
+        return Stream.of(
+                        new OpenPorts(config, tls).ofMember().stream(),
+                        tokenWarning.get().stream(),
+                        backupWarnings.get().stream())
+                .flatMap(each -> each)
                 .toList();
     }
 

@@ -92,6 +92,8 @@ class MetricsTest {
                 .matcher(Files.readString(Path.of("../docs/monitoring", file)))
                 .results()
                 .map(found -> found.group(1))
+                // These exist only with a backup; ContinuousBackupIT reads them.
+                .filter(expression -> !expression.contains("muster_backup_"))
                 .toList();
 
         assertTrue(asked.size() >= expressions, asked.toString());

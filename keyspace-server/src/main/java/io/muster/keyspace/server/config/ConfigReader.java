@@ -62,6 +62,7 @@ final class ConfigReader {
         ProxySettings proxy = proxy();
         Optional<JoinSettings> join = JoinSettings.read(values, tls, faults::add);
 
+        Optional<BackupConfig> backup = BackupConfig.read(values, minFreeBytes, faults::add);
         refuseIfFaulty();
         return new ServerConfig(
                 name,
@@ -81,6 +82,7 @@ final class ConfigReader {
                 tls,
                 mode(),
                 proxy,
+                backup,
                 new LogFlags(values).read());
     }
 

@@ -41,6 +41,7 @@ public record ServerConfig(
         TlsConfig tls,
         ServerMode mode,
         ProxySettings proxy,
+        Optional<BackupConfig> backup,
         LogSettings logging) {
     /// The value of `--compat`, or its default. A member may follow its cluster's mode instead.
     public Dialect dialect() {

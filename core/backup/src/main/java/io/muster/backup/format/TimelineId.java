@@ -1,0 +1,42 @@
+package io.muster.backup.format;
+
+import io.muster.backup.store.ObjectStore;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Names a timeline: the snapshots and changes of one unbroken log. Its `toString` is the name of their folder.
+///
+/// @param number counts the timelines of one history from 1
+public record TimelineId(long cluster, long history, int number) {
+    private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})-([1-9][0-9]{0,8})");
+
+    /// The timelines that have a folder, by ascending number.
+    public static List<TimelineId> in(ObjectStore store) throws IOException {
+        return store.folders().stream()
+                .map(NAME::matcher)
+                .filter(Matcher::matches)
+                .map(name -> new TimelineId(
+                        Long.parseUnsignedLong(name.group(1), 16),
+                        Long.parseUnsignedLong(name.group(2), 16),
+                        Integer.parseInt(name.group(3))))
+                .sorted(Comparator.comparingInt(TimelineId::number))
+                .toList();
+    }
+
+    public boolean sharesHistoryWith(TimelineId other) {
+        return cluster == other.cluster && history == other.history;
+    }
+
+    public TimelineId next() {
+        return new TimelineId(cluster, history, number + 1);
+    }
+
+    @Override
+    public String toString() {
+        return String.format(Locale.ROOT, "%016x-%016x-%d", cluster, history, number);
+    }
+}

@@ -1,0 +1,105 @@
+package io.muster.backup.restore;
+
+import io.muster.backup.format.BackupObject;
+import io.muster.backup.format.BackupObject.Changes;
+import io.muster.backup.format.BackupObject.Full;
+import io.muster.backup.format.Chain;
+import io.muster.backup.format.Head;
+import io.muster.backup.format.Timeline;
+import io.muster.backup.format.TimelineId;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The objects of a timeline at one moment, oldest first.
+///
+/// @param head empty if it is missing or damaged
+public record Inventory(Timeline timeline, Optional<Head> head, List<Full> snapshots, List<Changes> changes) {
+    /// A period in which every state has its objects.
+    ///
+    /// @param lastRevision a lower bound, if a gap follows
+    /// @param gap what is missing after it
+    public record Period(
+            Instant from,
+            Instant to,
+            long firstRevision,
+            long lastRevision,
+            int snapshots,
+            long bytes,
+            Optional<String> gap) {}
+
+    static Inventory of(Timeline timeline) throws IOException {
+        // In this order, what a running cluster adds meanwhile leaves no apparent gap.
+        return new Inventory(timeline, timeline.soundHead(), timeline.snapshots(), timeline.changesAfter(0));
+    }
+
+    public TimelineId id() {
+        return timeline.id();
+    }
+
+    boolean isEmpty() {
+        return times().findAny().isEmpty();
+    }
+
+    Instant start() {
+        return times().min(Comparator.naturalOrder()).orElseThrow();
+    }
+
+    Instant end() {
+        return times().max(Comparator.naturalOrder()).orElseThrow();
+    }
+
+    public List<Period> periods() {
+        List<Period> periods = new ArrayList<>();
+        for (int next = 0; next < snapshots.size(); next += periods.getLast().snapshots()) {
+            periods.add(period(Chain.from(snapshots.get(next), changes)));
+        }
+        return periods;
+    }
+
+    Period period(Chain chain) {
+        long end = chain.last().index();
+        List<Full> within = snapshots.stream()
+                .dropWhile(each -> !each.equals(chain.snapshot()))
+                .filter(each -> each.index() <= end)
+                .toList();
+        Optional<Head> reached = head.filter(found -> found.index() <= end);
+        Instant to = Collections.max(List.of(
+                chain.last().time(),
+                within.getLast().time(),
+                reached.map(Head::time).orElse(Instant.MIN)));
+        return new Period(
+                chain.snapshot().time(),
+                to,
+                chain.snapshot().revision(),
+                Math.max(
+                        within.getLast().revision(), reached.map(Head::revision).orElse(0L)),
+                within.size(),
+                chain.changedBytes() + within.stream().mapToLong(Full::size).sum(),
+                gapAfter(chain.last()));
+    }
+
+    // A snapshot may be ahead of the changes, so it shows no gap.
+    private Optional<String> gapAfter(BackupObject last) {
+        long missingThrough = changes.stream()
+                .filter(each -> each.index() > last.index())
+                .mapToLong(each -> each.first() - 1)
+                .min()
+                .orElse(head.map(Head::index).orElse(0L));
+        return missingThrough <= last.index()
+                ? Optional.empty()
+                : Optional.of("the backup has a gap: the log entries " + (last.index() + 1) + " to " + missingThrough
+                        + " are missing after " + timeline.name(last));
+    }
+
+    private Stream<Instant> times() {
+        return Stream.concat(
+                head.map(Head::time).stream(),
+                Stream.concat(snapshots.stream(), changes.stream()).map(each -> each.time()));
+    }
+}

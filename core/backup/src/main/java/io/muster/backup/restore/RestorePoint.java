@@ -1,0 +1,49 @@
+package io.muster.backup.restore;
+
+import io.muster.backup.format.BackupObject.Full;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The state to restore. Its `toString` names it in messages.
+public sealed interface RestorePoint {
+    record Newest() implements RestorePoint {
+        @Override
+        public String toString() {
+            return "the newest state";
+        }
+    }
+
+    /// The moment at which a v3 revision was written.
+    record AtRevision(long revision) implements RestorePoint {
+        @Override
+        public String toString() {
+            return "revision " + revision;
+        }
+    }
+
+    /// All writes up to a time, by the leaders' clocks.
+    record AtTime(Instant time) implements RestorePoint {
+        @Override
+        public String toString() {
+            return "the state at " + time;
+        }
+    }
+
+    /// The snapshots that a restore can start from, best first.
+    default List<Full> bases(List<Full> oldestFirst) {
+        return switch (this) {
+            case Newest _ -> oldestFirst.reversed();
+            case AtTime(Instant time) ->
+                oldestFirst.reversed().stream()
+                        .filter(each -> !each.time().isAfter(time))
+                        .toList();
+            // A snapshot at the revision itself may have later v2 writes, leases and users.
+            case AtRevision(long revision) ->
+                Stream.concat(
+                                oldestFirst.reversed().stream().filter(each -> each.revision() < revision),
+                                oldestFirst.stream().filter(each -> each.revision() == revision))
+                        .toList();
+        };
+    }
+}

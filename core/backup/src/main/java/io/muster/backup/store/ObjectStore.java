@@ -1,0 +1,54 @@
+package io.muster.backup.store;
+
+import io.muster.common.etcd.BackupUrl;
+import io.muster.storage.SnapshotContent;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+
+/// The objects at a backup URL. Names are relative to it, with `/` after a folder. May be used from any thread.
+public interface ObjectStore extends AutoCloseable {
+    /// The user of an object's bytes.
+    interface Reader {
+        void read(InputStream in) throws IOException;
+    }
+
+    /// The user of a listing.
+    interface Visitor {
+        /// Gets a name without the folder.
+        void visit(String name, long size) throws IOException;
+    }
+
+    /// Opens a store without accessing it.
+    static ObjectStore open(BackupUrl url, DiskReserve reserve) throws IOException {
+        return switch (url) {
+            case BackupUrl.Directory(String path) -> new DirectoryStore(Path.of(path), reserve);
+            case BackupUrl.S3 bucket -> S3Store.open(bucket);
+        };
+    }
+
+    /// Creates or replaces an object durably. It never appears in part.
+    void put(String name, SnapshotContent content) throws IOException;
+
+    /// Reads an object.
+    ///
+    /// @throws NoSuchFileException if it does not exist
+    void get(String name, Reader reader) throws IOException;
+
+    /// Visits the objects in a folder whose names sort between the exclusive bounds, in any order.
+    void list(String folder, String after, String before, Visitor visitor) throws IOException;
+
+    /// The top-level folders, without the slash. Some may be empty.
+    List<String> folders() throws IOException;
+
+    /// Deletes an object, if it exists.
+    void delete(String name) throws IOException;
+
+    /// Frees the space of uploads into a top-level folder that were abandoned.
+    void discardUnfinished(String folder, Instant now) throws IOException;
+
+    @Override
+    void close();
+}

@@ -1,0 +1,128 @@
+package io.muster.backup.store;
+
+import io.muster.common.etcd.BackupUrl;
+import io.muster.common.os.Reason;
+import io.muster.common.tls.Pem;
+import io.muster.common.tls.SystemAuthorities;
+import io.muster.common.tls.UnusableTls;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileLocation;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+
+/// How to reach a bucket. Each setting comes from the URL, or else from a variable, or else from the AWS profile.
+record S3Settings(Optional<URI> endpoint, Optional<String> region, boolean pathStyle, Optional<Path> caBundle) {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
+
+    static S3Settings of(BackupUrl.S3 url) throws IOException {
+        Map<String, String> env = System.getenv();
+        Map<String, String> profile = profile();
+        Optional<String> endpoint = first(
+                url.options().get("endpoint"),
+                env.get("AWS_ENDPOINT_URL_S3"),
+                env.get("AWS_ENDPOINT_URL"),
+                profile.get("s3.endpoint_url"),
+                profile.get("endpoint_url"));
+        if (endpoint.isPresent() && !BackupUrl.isEndpoint(endpoint.get())) {
+            throw new IOException("the S3 endpoint " + endpoint.get().replaceFirst("//.*@", "//***@")
+                    + " does not have the form https://HOST:PORT");
+        }
+        return new S3Settings(
+                endpoint.map(URI::create),
+                first(
+                        url.options().get("region"),
+                        env.get("AWS_REGION"),
+                        env.get("AWS_DEFAULT_REGION"),
+                        profile.get("region")),
+                first(url.options().get("path-style"))
+                        .map(Boolean::parseBoolean)
+                        .orElse(endpoint.isPresent()),
+                first(env.get("AWS_CA_BUNDLE"), profile.get("ca_bundle")).map(Path::of));
+    }
+
+    boolean isAws() {
+        return endpoint.map(uri -> uri.getAuthority().matches(".*\\.amazonaws\\.com(\\.cn)?(:443)?"))
+                .orElse(true);
+    }
+
+    S3Client connect(S3Credentials credentials) throws IOException {
+        TrustManager[] trust = trustManagers();
+        S3ClientBuilder builder = S3Client.builder()
+                .httpClientBuilder(Apache5HttpClient.builder()
+                        .connectionTimeout(CONNECT_TIMEOUT)
+                        .socketTimeout(READ_TIMEOUT)
+                        .tlsTrustManagersProvider(() -> trust))
+                .credentialsProvider(credentials)
+                .region(region.map(Region::of).orElse(Region.US_EAST_1))
+                .crossRegionAccessEnabled(endpoint.isEmpty())
+                .forcePathStyle(pathStyle)
+                // Many servers know neither trailing checksums nor chunks. Uploads have a Content-MD5 instead.
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false));
+        endpoint.ifPresent(builder::endpointOverride);
+        return builder.build();
+    }
+
+    private TrustManager[] trustManagers() throws IOException {
+        try {
+            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+            trusted.load(null, null);
+            for (X509Certificate ca :
+                    caBundle.isPresent() ? Pem.certificates(caBundle.get()) : SystemAuthorities.of(System.getenv())) {
+                trusted.setCertificateEntry("ca" + trusted.size(), ca);
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(trusted.size() == 0 ? null : trusted);
+            return factory.getTrustManagers();
+        } catch (UnusableTls | GeneralSecurityException e) {
+            throw new IOException("cannot load the CAs for S3: " + Reason.of(e), e);
+        }
+    }
+
+    private static Map<String, String> profile() throws IOException {
+        try {
+            ProfileFile files = ProfileFile.defaultProfileFile();
+            Map<String, String> values = new HashMap<>();
+            files.profile(ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow())
+                    .ifPresent(found -> values.putAll(found.properties()));
+            files.getSection("services", values.getOrDefault("services", ""))
+                    .ifPresent(found -> values.putAll(found.properties()));
+            return values;
+        } catch (IllegalArgumentException | UncheckedIOException e) {
+            throw new IOException(
+                    ProfileFileLocation.credentialsFilePath() + " or " + ProfileFileLocation.configurationFilePath()
+                            + " is not an AWS profile file in UTF-8 without a byte order mark: " + Reason.of(e),
+                    e);
+        }
+    }
+
+    private static Optional<String> first(@Nullable String... values) {
+        for (String value : values) {
+            if (value != null && !value.isBlank()) {
+                return Optional.of(value.strip());
+            }
+        }
+        return Optional.empty();
+    }
+}

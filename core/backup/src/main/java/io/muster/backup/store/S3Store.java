@@ -1,0 +1,169 @@
+package io.muster.backup.store;
+
+import io.muster.common.etcd.BackupUrl;
+import io.muster.common.os.Reason;
+import io.muster.storage.SnapshotContent;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/// Objects below a prefix of an S3 bucket.
+record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url) implements ObjectStore {
+    static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
+
+    // S3 only tells when an upload began.
+    private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
+
+    static ObjectStore open(BackupUrl.S3 url) throws IOException {
+        S3Settings settings = S3Settings.of(url);
+        S3Credentials credentials = new S3Credentials(settings.isAws());
+        return new S3Store(settings.connect(credentials), credentials, url);
+    }
+
+    @Override
+    public void put(String name, SnapshotContent content) throws IOException {
+        call("write", () -> {
+            try (S3Upload upload = new S3Upload(s3, url.bucket(), url.prefix() + name)) {
+                content.writeTo(upload);
+                upload.complete();
+            }
+        });
+    }
+
+    @Override
+    public void get(String name, Reader reader) throws IOException {
+        call("read", () -> {
+            try (var in = s3.getObject(request -> request.bucket(url.bucket())
+                    .key(url.prefix() + name)
+                    .overrideConfiguration(limits -> limits.apiCallAttemptTimeout(RESPONSE_TIMEOUT)))) {
+                try {
+                    reader.read(in);
+                } catch (IOException | RuntimeException e) {
+                    // Closing would download the rest.
+                    in.abort();
+                    throw e;
+                }
+            } catch (NoSuchKeyException e) {
+                throw new NoSuchFileException(url + name);
+            }
+        });
+    }
+
+    @Override
+    public void list(String folder, String after, String before, Visitor visitor) throws IOException {
+        String prefix = url.prefix() + folder;
+        call("list", () -> {
+            for (S3Object object : s3.listObjectsV2Paginator(request ->
+                            request.bucket(url.bucket()).prefix(prefix).startAfter(prefix + after))
+                    .contents()) {
+                String name = object.key().substring(prefix.length());
+                if (name.compareTo(before) >= 0) {
+                    return;
+                }
+                if (name.compareTo(after) > 0) {
+                    visitor.visit(name, object.size());
+                }
+            }
+        });
+    }
+
+    @Override
+    public List<String> folders() throws IOException {
+        List<String> names = new ArrayList<>();
+        call("list", () -> s3.listObjectsV2Paginator(request -> request.bucket(url.bucket())
+                        .prefix(url.prefix())
+                        .delimiter("/")
+                        .overrideConfiguration(limits -> limits.apiCallAttemptTimeout(RESPONSE_TIMEOUT)))
+                .commonPrefixes()
+                .forEach(folder -> names.add(
+                        folder.prefix().substring(url.prefix().length()).replace("/", ""))));
+        return names;
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        call("delete", () -> {
+            try {
+                s3.deleteObject(request -> request.bucket(url.bucket()).key(url.prefix() + name));
+            } catch (NoSuchKeyException e) {
+                // Unlike AWS, some servers report this.
+            }
+        });
+    }
+
+    @Override
+    public void discardUnfinished(String folder, Instant now) throws IOException {
+        call("list or abort unfinished", () -> {
+            for (MultipartUpload upload : s3.listMultipartUploadsPaginator(
+                            request -> request.bucket(url.bucket()).prefix(url.prefix() + folder))
+                    .uploads()) {
+                if (began(upload).orElse(now).isBefore(now.minus(ABANDONED_AFTER))) {
+                    s3.abortMultipartUpload(request ->
+                            request.bucket(url.bucket()).key(upload.key()).uploadId(upload.uploadId()));
+                }
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        s3.close();
+    }
+
+    // SeaweedFS dates only the parts.
+    private Optional<Instant> began(MultipartUpload upload) {
+        return Optional.ofNullable(upload.initiated()).or(() -> s3
+                .listParts(request -> request.bucket(url.bucket())
+                        .key(upload.key())
+                        .uploadId(upload.uploadId())
+                        .maxParts(1))
+                .parts()
+                .stream()
+                .findFirst()
+                .map(part -> part.lastModified()));
+    }
+
+    private interface Requests {
+        void send() throws IOException;
+    }
+
+    private void call(String verb, Requests requests) throws IOException {
+        try {
+            requests.send();
+        } catch (SdkException e) {
+            throw new IOException("cannot " + verb + " objects in the bucket " + url.bucket() + ": " + explain(e), e);
+        }
+    }
+
+    private String explain(SdkException failure) {
+        if (!(failure instanceof AwsServiceException refusal) || refusal.awsErrorDetails() == null) {
+            return Reason.of(failure.getCause() instanceof IOException cause ? cause : failure)
+                    .replaceFirst(" \\(SDK Attempt.*", "");
+        }
+        AwsErrorDetails details = refusal.awsErrorDetails();
+        String text = "HTTP " + refusal.statusCode()
+                + Stream.of(details.errorCode(), details.errorMessage())
+                        .filter(Objects::nonNull)
+                        .map(part -> ", " + part.replaceAll("\\p{Cntrl}", " "))
+                        .collect(Collectors.joining());
+        // An expired token is status 400.
+        if (refusal.statusCode() < 404) {
+            credentials.reload();
+        }
+        return refusal.statusCode() == 403 ? "the credentials are wrong or lack the permission (" + text + ")" : text;
+    }
+}

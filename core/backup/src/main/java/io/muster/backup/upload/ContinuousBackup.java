@@ -1,0 +1,118 @@
+package io.muster.backup.upload;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.backup.store.DiskReserve;
+import io.muster.backup.store.ObjectStore;
+import io.muster.backup.upload.BackupHealth.Job;
+import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.member.CommittedLog;
+import io.muster.member.Member;
+import io.muster.member.backup.BackupService;
+import io.muster.member.backup.BackupSettings;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The thread that runs an [Uploader] twice per allowed lag, after each election, and once more at the end.
+public final class ContinuousBackup implements BackupService.Running {
+    private static final long MAX_KEPT_LOG_BYTES = 1L << 30;
+    private static final long MAX_RETRY_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration LAST_UPLOAD_TIMEOUT = Duration.ofSeconds(3);
+
+    private final BackupSource source;
+    private final BackupHealth health;
+    private final Upkeep upkeep;
+    private final Thread thread = Thread.ofPlatform().name("backup").daemon().unstarted(this::run);
+    private @Nullable Uploader uploader;
+    private volatile @Nullable ObjectStore store;
+    private volatile boolean stopping;
+
+    /// The entry point for the `ServiceLoader`.
+    public static final class Service implements BackupService {
+        @Override
+        public Running start(
+                Member member, String origin, BackupSettings settings, InstantSource clock, MeterRegistry meters) {
+            var source =
+                    new BackupSource(member, new CommittedLog(member, MAX_KEPT_LOG_BYTES), origin, settings, clock);
+            var backup = new ContinuousBackup(source, new BackupHealth(settings, clock, meters));
+            // The S3 client finds its parts there.
+            backup.thread.setContextClassLoader(ContinuousBackup.class.getClassLoader());
+            backup.thread.start();
+            return backup;
+        }
+    }
+
+    private ContinuousBackup(BackupSource source, BackupHealth health) {
+        this.source = source;
+        this.health = health;
+        this.upkeep = new Upkeep(source, health);
+    }
+
+    @Override
+    public List<Problem> warnings() {
+        return health.warnings();
+    }
+
+    @Override
+    public void close() {
+        stopping = true;
+        try {
+            long deadline = System.nanoTime() + (health.isFailing(Job.CHANGES) ? POLL : LAST_UPLOAD_TIMEOUT).toNanos();
+            var _ = thread.join(Duration.ofNanos(deadline - System.nanoTime()));
+            upkeep.await(Duration.ofNanos(deadline - System.nanoTime()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        thread.interrupt();
+        upkeep.cancel();
+        Optional.ofNullable(store).ifPresent(ObjectStore::close);
+        source.log().close();
+    }
+
+    private void run() {
+        try {
+            while (!stopping) {
+                long began = System.nanoTime();
+                long leader = source.member().status().leaderId();
+                boolean done = round();
+                long due = done
+                        ? began + source.lagNanos() / 2
+                        : System.nanoTime() + Math.min(MAX_RETRY_NANOS, source.lagNanos() / 2);
+                while (!stopping
+                        && System.nanoTime() - due < 0
+                        && leader == source.member().status().leaderId()
+                        && !(done && upkeep.takeNews())) {
+                    Thread.sleep(POLL);
+                }
+            }
+            var _ = round();
+        } catch (InterruptedException e) {
+            // The member does not wait any longer.
+        }
+    }
+
+    private boolean round() throws InterruptedException {
+        try {
+            if (uploader == null) {
+                ObjectStore opened = ObjectStore.open(
+                        source.settings().url(),
+                        new DiskReserve(
+                                source.log().directories(),
+                                () -> source.log().wantedBytes()
+                                        + source.settings().minFreeBytes()));
+                store = opened;
+                uploader = new Uploader(source, opened, upkeep, health);
+            }
+            boolean done = uploader.round(stopping);
+            health.succeeded(Job.CHANGES);
+            return done;
+        } catch (IOException | RuntimeException e) {
+            health.failed(Job.CHANGES, e);
+            return false;
+        }
+    }
+}
