@@ -9,11 +9,12 @@ join "$home"/lib/etcdctl-*.jar "$home"/lib/client-*.jar "$home"/lib/common-*.jar
     "$home"/lib/jackson-core-*.jar "$home"/lib/snakeyaml-*.jar "$home"/lib/pcollections-*.jar \
     "$home"/lib/offline-*.jar "$home"/lib/storage-*.jar "$home"/lib/slf4j-*.jar
 case "$program $* " in
-"etcdutl "* | *" backup "* | *" s "* | *" sn"* | *"-data-dir"* | *"-snap"*)
+"etcdutl "* | *" backup "* | *"-backup-url"* | *" s "* | *" sn"* | *"-data-dir"* | *"-snap"*)
     few=$class_path
     join "$home"/lib/*.jar
     class_path=$few$class_path
     add_v3
+    case " $* " in *" backup "* | *"-backup-url"*) class_path="$class_path$(printf '%s:' "$home"/lib/backup/*.jar)" ;; esac
     # Only the optimizing compiler uses the CPU's instructions for SHA-256, which checks whole snapshots.
     jvm_options="$jvm_options -XX:TieredStopAtLevel=4"
     ;;

@@ -112,11 +112,7 @@ final class DataDirCommands {
             throws CommandFailure {
         try {
             // Before the conversion, which may take minutes.
-            if (replace) {
-                NewCluster.prepareReplacement(to.data());
-            } else {
-                NewCluster.requireUnused(to.data(), to.wal());
-            }
+            prepare(to);
             var _ = RestoredIndex.bump(v2, bump.orElse(0));
             if (file.isOnlyV2()) {
                 begin(cluster, to, v2, null, bump);
@@ -130,13 +126,22 @@ final class DataDirCommands {
         }
     }
 
+    /// Fails as [#begin] would if the directory is in use.
+    void prepare(DataDirPaths to) throws IOException {
+        if (replace) {
+            NewCluster.prepareReplacement(to.data());
+        } else {
+            NewCluster.requireUnused(to.data(), to.wal());
+        }
+    }
+
     /// Reports the v3 data that a copy of the directory lacks.
     void warnOfV3(Backup backup) {
         backup.v3Warning().ifPresent(warning -> terminal.printError("Warning: " + warning));
     }
 
     // A snapshot from before the first revocation does not show whether its cluster has a secret.
-    private void warnOfRevocations(NewCluster cluster, StoreImage image) {
+    void warnOfRevocations(NewCluster cluster, StoreImage image) {
         if (!image.cluster().revocations().equals(Revocations.NONE)
                 || cluster.self().peerUrls().stream().anyMatch(url -> url.startsWith("https:"))) {
             terminal.printError(
@@ -145,7 +150,7 @@ final class DataDirCommands {
         }
     }
 
-    private void begin(NewCluster cluster, DataDirPaths to, StoreImage image, @Nullable V3Dump v3, OptionalLong bump)
+    void begin(NewCluster cluster, DataDirPaths to, StoreImage image, @Nullable V3Dump v3, OptionalLong bump)
             throws IOException {
         StoreImage bumped = bump.isPresent() ? RestoredIndex.bump(image, bump.getAsLong()) : RestoredIndex.bump(image);
         V3Dump store = v3 == null ? null : v3.bumpedBy(bump.orElse(0));

@@ -14,14 +14,10 @@ import io.muster.etcdctl.v3.V3Program;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.math.BigDecimal;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +39,7 @@ public final class Etcdctl {
     private final Map<String, String> env;
     private final Terminal terminal;
     private final boolean ownsProcess;
+    private boolean copiesDataDir;
 
     private Etcdctl(List<String> args, Map<String, String> env, Terminal terminal, boolean ownsProcess) {
         this.args = args;
@@ -110,9 +107,12 @@ public final class Etcdctl {
     }
 
     private ExitCode perform() throws CommandFailure, InterruptedException {
-        if ("3".equals(env.get("ETCDCTL_API"))) {
+        // On its own, `backup` is the command for a data directory. Its subcommands belong to neither API.
+        String backup = args.contains("backup") ? v3Program().path(args) : "";
+        if (backup.startsWith("backup ") || "3".equals(env.get("ETCDCTL_API"))) {
             return v3();
         }
+        copiesDataDir = backup.equals("backup");
         Arguments line;
         try {
             line = Arguments.leading(GlobalOptions.FLAGS, args);
@@ -145,7 +145,7 @@ public final class Etcdctl {
     }
 
     private boolean mayBeV3() {
-        return env.getOrDefault("ETCDCTL_API", "").isEmpty();
+        return !copiesDataDir && env.getOrDefault("ETCDCTL_API", "").isEmpty();
     }
 
     private boolean hasV3Variable() {
@@ -239,7 +239,7 @@ public final class Etcdctl {
                     ? v3()
                     : incorrectUsage(e, Help.verb(path, leaf), "-v");
         }
-        refuseWhatIsNotUnderstood();
+        ArgumentEncoding.check(args, ownsProcess);
         if (line.isSet(GlobalOptions.HELP)) {
             return hasV3Variable() && v3Program().parses(args) ? v3() : show(Help.verb(path, leaf));
         }
@@ -355,35 +355,6 @@ public final class Etcdctl {
     private ExitCode show(String text) {
         terminal.out().print(text);
         return ExitCode.OK;
-    }
-
-    private void refuseWhatIsNotUnderstood() throws CommandFailure {
-        for (String arg : args) {
-            if (arg.indexOf('\uFFFD') < 0) {
-                continue;
-            }
-            if (!"UTF-8".equals(System.getProperty("sun.jnu.encoding"))) {
-                throw new CommandFailure(
-                        ExitCode.BAD_ARGUMENTS,
-                        "an argument has characters that this locale cannot represent: set LC_ALL=C.UTF-8");
-            }
-            if (ownsProcess && OriginalLine.hasAddedCommand(args) && wereBytesReplaced()) {
-                throw new CommandFailure(
-                        ExitCode.BAD_ARGUMENTS,
-                        "the argument '" + arg + "' is not UTF-8 and would be changed; encode it, or pass it to the"
-                                + " program in an environment variable");
-            }
-        }
-    }
-
-    // Java decodes an invalid byte as U+FFFD, which an argument may also really contain.
-    private static boolean wereBytesReplaced() {
-        try {
-            var _ = Files.readString(Path.of("/proc/self/cmdline"));
-            return false;
-        } catch (IOException e) {
-            return e instanceof CharacterCodingException;
-        }
     }
 
     private static boolean isHelp(String word) {

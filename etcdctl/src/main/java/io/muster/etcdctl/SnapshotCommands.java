@@ -222,14 +222,18 @@ final class SnapshotCommands {
         };
         try {
             ExitCode code = input.read(Path.of(name), restore);
-            // Scripts wait for these words of etcd.
-            for (MemberInfo member : cluster.members()) {
-                terminal.printLine("added member " + member.hexId() + " [" + String.join(" ", member.peerUrls())
-                        + "] to cluster " + Long.toHexString(cluster.clusterId()));
-            }
+            printMembers(cluster, terminal);
             return code;
         } catch (IllegalArgumentException e) {
             throw fault(String.valueOf(e.getMessage()));
+        }
+    }
+
+    // Scripts wait for these words of etcd.
+    static void printMembers(NewCluster cluster, Terminal terminal) {
+        for (MemberInfo member : cluster.members()) {
+            terminal.printLine("added member " + member.hexId() + " [" + String.join(" ", member.peerUrls())
+                    + "] to cluster " + Long.toHexString(cluster.clusterId()));
         }
     }
 

@@ -47,6 +47,9 @@ final class SnapshotVerbs {
     private static final Flag REQUIRE_QUORUM =
             Flag.toggle("require-quorum", "fail unless the member has a quorum before and after the download");
     private static final Flag MAP_SIZE = Flag.number("initial-memory-map-size", "ignored; accepted for compatibility");
+    static final List<Flag> RESTORE_FLAGS = List.of(
+            DATA_DIR, WAL_DIR, NAME, CLUSTER, TOKEN, PEER_URLS, SKIP_HASH, BUMP, MARK_COMPACTED, REPLACE, MAP_SIZE);
+
     // A member counts the pages of a large store before it sends the first.
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -83,19 +86,8 @@ final class SnapshotVerbs {
                         "restore",
                         "create a data directory for a new cluster's member",
                         "<file>",
-                        List.of(
-                                DATA_DIR,
-                                WAL_DIR,
-                                NAME,
-                                CLUSTER,
-                                TOKEN,
-                                PEER_URLS,
-                                SKIP_HASH,
-                                BUMP,
-                                MARK_COMPACTED,
-                                REPLACE,
-                                MAP_SIZE),
-                        run -> restore(run.line(), file(run, "restore"), SecretOption.applies(run), terminal))
+                        RESTORE_FLAGS,
+                        run -> restore(file(run, "restore"), destination(run, terminal), terminal))
                 .printingText();
     }
 
@@ -182,8 +174,17 @@ final class SnapshotVerbs {
         SnapshotCommands.download(run.options().cluster(run.options().endpoints()), "", target);
     }
 
-    private static ExitCode restore(Arguments line, String file, boolean secured, Terminal terminal)
-            throws CommandFailure {
+    private static ExitCode restore(String file, Destination to, Terminal terminal) throws CommandFailure {
+        return SnapshotCommands.restore(file, to.cluster(), to.paths(), to.options(), terminal);
+    }
+
+    /// The values of [#RESTORE_FLAGS].
+    record Destination(
+            NewCluster cluster, DataDirCommands.DataDirPaths paths, SnapshotCommands.RestoreOptions options) {}
+
+    static Destination destination(Invocation run, Terminal terminal) throws CommandFailure {
+        Arguments line = run.line();
+        boolean secured = SecretOption.applies(run);
         String dataDir = line.text(DATA_DIR).isEmpty() ? line.text(NAME) + ".etcd" : line.text(DATA_DIR);
         OptionalLong bump = line.isGiven(BUMP) ? OptionalLong.of(line.number(BUMP)) : OptionalLong.empty();
         if (line.isSet(MARK_COMPACTED) && bump.equals(OptionalLong.of(0))) {
@@ -207,12 +208,10 @@ final class SnapshotVerbs {
         } catch (IllegalArgumentException e) {
             throw SnapshotCommands.fault(String.valueOf(e.getMessage()));
         }
-        return SnapshotCommands.restore(
-                file,
+        return new Destination(
                 cluster,
                 DataDirCommands.DataDirPaths.of(dataDir, line.text(WAL_DIR)),
                 new SnapshotCommands.RestoreOptions(
-                        bump, line.isSet(MARK_COMPACTED), line.isSet(SKIP_HASH), line.isSet(REPLACE)),
-                terminal);
+                        bump, line.isSet(MARK_COMPACTED), line.isSet(SKIP_HASH), line.isSet(REPLACE)));
     }
 }

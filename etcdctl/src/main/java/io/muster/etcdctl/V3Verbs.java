@@ -26,6 +26,7 @@ final class V3Verbs {
     static List<V3Command> all(Terminal terminal) {
         List<V3Command> commands = new ArrayList<>(StandardCommands.all());
         commands.add(SnapshotVerbs.group(terminal));
+        commands.add(BackupVerbs.group(terminal));
         commands.add(MigrateVerb.command());
         commands.add(SecretVerbs.group());
         commands.add(CertVerbs.group());

@@ -52,6 +52,9 @@ final class Mirror {
                 && !line.text(ToolCommands.DEST_PREFIX).isEmpty()) {
             throw Invocation.usage("`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
         }
+        if (line.isSet(ToolCommands.ONCE) && line.isGiven(ToolCommands.FIRST_REV)) {
+            throw Invocation.usage("--once and --rev exclude each other; omit one of them");
+        }
         List<String> access =
                 new ArrayList<>(List.of("--endpoints=" + run.words().getFirst()));
         for (Flag flag : ToolCommands.DEST_ACCESS) {
@@ -64,6 +67,12 @@ final class Mirror {
             Mirror mirror = new Mirror(run, destination);
             Thread reports = Thread.ofPlatform().daemon().start(mirror::report);
             try {
+                if (line.isSet(ToolCommands.ONCE)) {
+                    var _ = mirror.copyAll();
+                    run.printer().line(Long.toString(mirror.copied.get()));
+                    run.printer().flush();
+                    return ExitCode.OK;
+                }
                 long first = line.number(ToolCommands.FIRST_REV);
                 throw mirror.follow(first > 1 ? first : mirror.copyAll() + 1);
             } finally {

@@ -14,6 +14,7 @@ final class ToolCommands {
     static final Flag SOURCE_PREFIX = Flag.text("prefix", "copy only the keys with this prefix");
     static final Flag DEST_PREFIX = Flag.text("dest-prefix", "replace the prefix with this one");
     static final Flag NO_DEST_PREFIX = Flag.toggle("no-dest-prefix", "remove the prefix");
+    static final Flag ONCE = Flag.toggle("once", "copy the present keys, print their number, and exit");
     static final Flag FIRST_REV = Flag.number("rev", "copy only the changes from this revision on");
     static final Flag MAX_TXN_OPS =
             Flag.number("max-txn-ops", "most changes in one transaction").withDefault("128");
@@ -37,7 +38,8 @@ final class ToolCommands {
     private ToolCommands() {}
 
     static V3Command mirror() {
-        List<Flag> flags = new ArrayList<>(List.of(SOURCE_PREFIX, DEST_PREFIX, NO_DEST_PREFIX, FIRST_REV, MAX_TXN_OPS));
+        List<Flag> flags =
+                new ArrayList<>(List.of(SOURCE_PREFIX, DEST_PREFIX, NO_DEST_PREFIX, FIRST_REV, ONCE, MAX_TXN_OPS));
         flags.addAll(DEST_ACCESS);
         return leaf(
                         "make-mirror",

@@ -62,7 +62,12 @@ public final class V3Program {
 
     /// The first word of the command that the line names; empty for none.
     public String firstWord(List<String> args) {
-        return find(args).path().split(" ", -1)[0];
+        return path(args).split(" ", -1)[0];
+    }
+
+    /// The full name of the command or group that the line names.
+    public String path(List<String> args) {
+        return find(args).path();
     }
 
     /// Whether a line in which v2 rejects an option names a command, with an option that only v3 has.

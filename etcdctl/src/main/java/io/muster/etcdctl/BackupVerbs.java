@@ -1,0 +1,63 @@
+package io.muster.etcdctl;
+
+import io.muster.client.CommandFailure;
+import io.muster.common.etcd.BackupUrl;
+import io.muster.common.flags.Flag;
+import io.muster.etcdctl.v3.Invocation;
+import io.muster.etcdctl.v3.Printer.Format;
+import io.muster.etcdctl.v3.V3Command;
+import java.net.URL;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The arguments of the commands for a continuous backup. They work with any value of `ETCDCTL_API`.
+final class BackupVerbs {
+    static final Flag URL = Flag.text("backup-url", "the members' --backup-url: s3://BUCKET/PREFIX or a directory");
+    static final Flag KEY_FILE = Flag.text("backup-key-file", "the key of an encrypted backup");
+    static final Flag TIMELINE = Flag.text("timeline", "the timeline to read, if there are several");
+    static final Flag REVISION =
+            Flag.number("revision", "restore the state at this v3 revision").withDefault("");
+    static final Flag TIME = Flag.text("time", "restore the state at this time, such as 2030-01-31T14:05:00Z");
+
+    private BackupVerbs() {}
+
+    static V3Command group(Terminal terminal) {
+        List<Flag> source = List.of(URL, KEY_FILE, TIMELINE);
+        List<Flag> restore = new ArrayList<>(List.of(URL, KEY_FILE, TIMELINE, REVISION, TIME));
+        restore.addAll(SnapshotVerbs.RESTORE_FLAGS);
+        return V3Command.group(
+                "backup",
+                "list, verify and restore a continuous backup",
+                V3Command.leaf("list", "print the periods that can be restored", "", source, run -> commands(
+                                        run, terminal)
+                                .list())
+                        .printing(Format.SIMPLE, Format.JSON, Format.TABLE),
+                V3Command.leaf(
+                                "verify",
+                                "read all objects, and rebuild the newest state in a temporary directory",
+                                "",
+                                source,
+                                run -> commands(run, terminal).verify())
+                        .printingText(),
+                V3Command.leaf(
+                                "restore",
+                                "create a data directory for a new cluster's member",
+                                "",
+                                restore,
+                                run -> commands(run, terminal).restore())
+                        .printingText());
+    }
+
+    private static BackupCommands commands(Invocation run, Terminal terminal) throws CommandFailure {
+        if (!run.words().isEmpty() || run.line().text(URL).isEmpty()) {
+            throw Invocation.usage(
+                    "this command takes no arguments, and needs --backup-url with s3://BUCKET/PREFIX or a directory");
+        }
+        DataDirCommands.silenceServerLog();
+        try {
+            return new BackupCommands(BackupUrl.parse(run.line().text(URL)), run, terminal);
+        } catch (IllegalArgumentException e) {
+            throw Invocation.usage("--backup-url " + e.getMessage());
+        }
+    }
+}

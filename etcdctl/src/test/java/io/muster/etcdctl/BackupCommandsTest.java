@@ -1,0 +1,209 @@
+package io.muster.etcdctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.storage.Directories;
+import io.muster.testing.Eventually;
+import io.muster.testing.OldData;
+import io.muster.testing.Ports;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("integration")
+class BackupCommandsTest {
+    @TempDir
+    private Path root;
+
+    @Test
+    void restoresBothKeyspacesLeasesAndUsersOfFormat1() throws Exception {
+        OldData.unpack(OldData.BACKUP_1, root.resolve("backup"));
+        assertContains("Verified", ok("verify"));
+        assertContains("\"lastRevision\":5", ok("list", "-w", "json"));
+        assertContains("(revision 5, ", restore());
+        try (BothKeyspaces restored = new BothKeyspaces(root.resolve("restored"))) {
+            assertEquals(List.of("/a=2", "/b=leased", "/c=3"), restored.texts("/"));
+            assertEquals(1, restored.leases().size());
+            assertEquals("reader\n", restored.ok("user list"));
+            restored.v2("get", "/v2key");
+        }
+    }
+
+    @Test
+    void recoversADeletedPrefixByTime() throws Exception {
+        Instant before;
+        try (LiveMember member = member("live")) {
+            member.ok("put /app/a 1");
+            before = Instant.now();
+            member.ok("del --prefix /app/");
+            awaitBackup();
+        }
+        assertContains("revision 2", restore("--time=" + before.atOffset(ZoneOffset.ofHours(2))));
+        try (LiveMember restored = member("restored")) {
+            try (LiveMember live = new LiveMember(root.resolve("live"))) {
+                assertEquals("1\n", restored.ok("make-mirror --once --prefix /app/ " + live.url()));
+                assertEquals("/app/a\n1\n", live.ok("get --prefix /app/"));
+            }
+            // The restored cluster succeeds the first one. An empty one does not.
+            assertContains("revision " + restored.revision(), ok("verify"));
+        }
+        Directories.delete(root.resolve("restored"));
+        member("empty").close();
+        refuses("choose one with --timeline");
+        String first = ok("list", "-w", "json").split("\"", -1)[3];
+        assertContains("revision 3", restore("--timeline=" + first));
+    }
+
+    @Test
+    void refusesEveryMissingOrDamagedObject() throws IOException {
+        OldData.unpack(OldData.BACKUP_1, root.resolve("backup"));
+        for (Path object : objects("")) {
+            byte[] bytes = Files.readAllBytes(object);
+            Files.delete(object);
+            refuses("missing");
+            assertEquals(1, run("verify").exitCode());
+            damage(object, bytes);
+            refuses("damaged");
+            assertContains(object.getFileName() + " is damaged", run("verify").err());
+            Files.write(object, bytes);
+        }
+        Files.copy(objects(".log").getFirst(), objects(".log").getLast(), StandardCopyOption.REPLACE_EXISTING);
+        String advice =
+                refuses("is a copy of").replaceFirst("(?s).*--time ", "").strip();
+        assertContains("revision 4", restore("--time", advice));
+    }
+
+    @Test
+    void refusesAStateThatTheBackupLacks() throws IOException {
+        refuses("there is no backup");
+        OldData.unpack(OldData.BACKUP_1, root.resolve("backup"));
+        refuses("ends with revision 5", "--revision=6");
+        refuses("before the oldest full snapshot", "--revision=1");
+        refuses("before the oldest full snapshot", "--time=2001-01-01 00:00:00 +0100");
+        refuses("is not in the timeline", "--time=2201-01-01T00:00:00Z");
+        refuses("and a zone", "--time=2030-01-01T00:00:00");
+        refuses("exclude each other", "--time=2030-01-01T00:00:00Z", "--revision=3");
+        refuses("is not encrypted", newKey("key"));
+    }
+
+    @Test
+    void anEncryptedBackupNeedsItsKey() throws Exception {
+        String key = newKey("key");
+        try (LiveMember member = member("live", key)) {
+            member.ok("put confidential confidential");
+            awaitBackup();
+        }
+        try (LiveMember member = new LiveMember(root.resolve("live"), url())) {
+            member.ok("put confidential again");
+            Eventually.await("the finding", () -> member.run("doctor").out().contains("--backup-key-file is not set"));
+        }
+        for (Path object : objects("")) {
+            assertFalse(Files.readString(object, StandardCharsets.ISO_8859_1).contains("confidential"));
+        }
+        assertContains("revision 2", ok("verify", key));
+        refuses("is encrypted");
+        refuses("wrong key", newKey("other"));
+        refuses("cannot read the backup key", "--backup-key-file=" + root.resolve("none"));
+        Path last = objects(".log.gpg").getLast();
+        damage(last, Files.readAllBytes(last));
+        refuses("is damaged", key);
+    }
+
+    private LiveMember member(String name, String... flags) {
+        LiveMember member = new LiveMember(
+                root.resolve(name),
+                Stream.concat(Stream.of(url(), "--backup-max-lag=1s"), Stream.of(flags))
+                        .toArray(String[]::new));
+        awaitBackup();
+        return member;
+    }
+
+    private void awaitBackup() {
+        Instant now = Instant.now();
+        Eventually.await("the backup", () -> Pattern.compile("\"to\":\"(.*?)\"")
+                .matcher(run("list", "-w", "json").out())
+                .results()
+                .anyMatch(to -> Instant.parse(to.group(1)).isAfter(now)));
+    }
+
+    private String newKey(String name) throws IOException {
+        return "--backup-key-file=" + Files.writeString(root.resolve(name), "\uFEFF" + UUID.randomUUID() + "\r\n");
+    }
+
+    private static void damage(Path object, byte[] bytes) throws IOException {
+        byte[] changed = bytes.clone();
+        changed[changed.length / 2] ^= 1;
+        Files.write(object, changed);
+    }
+
+    private List<Path> objects(String suffix) throws IOException {
+        try (Stream<Path> files = Files.walk(root.resolve("backup"))) {
+            return files.filter(
+                            file -> Files.isRegularFile(file) && file.toString().endsWith(suffix))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private String refuses(String cause, String... options) {
+        CommandLine result = run(Stream.concat(Stream.of("restore", dataDir()), Stream.of(options))
+                .toArray(String[]::new));
+        assertNotEquals(0, result.exitCode(), result.out());
+        assertContains(cause, result.err());
+        assertFalse(Files.exists(root.resolve("restored/m1")));
+        return result.err();
+    }
+
+    private String restore(String... options) {
+        String peer = "http://127.0.0.1:" + Ports.free();
+        return ok(Stream.concat(
+                        Stream.of(
+                                "restore",
+                                dataDir(),
+                                "--name=m1",
+                                "--initial-cluster=m1=" + peer,
+                                "--initial-advertise-peer-urls=" + peer),
+                        Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    private String ok(String... words) {
+        CommandLine result = run(words);
+        assertEquals(0, result.exitCode(), result.err());
+        return result.out();
+    }
+
+    private CommandLine run(String... words) {
+        return CommandLine.run(
+                Map.of("ETCDCTL_API", "3"),
+                "",
+                Stream.concat(Stream.of("backup", url()), Stream.of(words)).toList());
+    }
+
+    private String url() {
+        return "--backup-url=" + root.resolve("backup");
+    }
+
+    private String dataDir() {
+        return "--data-dir=" + root.resolve("restored/m1");
+    }
+
+    private static void assertContains(String part, String text) {
+        assertTrue(text.contains(part), text);
+    }
+}
