@@ -1,7 +1,7 @@
 # Called by ./muster setup: installs what `./muster test --all`, the benchmarks and `./muster package` need.
 set -eu
 packages="chromium chromium-driver curl dbus-daemon debootstrap docker.io docker-compose etcd-client etcd-discovery
-    etcd-server iproute2 nginx-light openssh-client openssh-server openssl patroni postgresql procps prometheus
+    etcd-server gpg iproute2 nginx-light openssh-client openssh-server openssl patroni postgresql procps prometheus
     python3 python3-etcd python3-idna ruby squashfs-tools strace systemd time vagrant wrk xz-utils"
 
 fail() {
@@ -32,5 +32,16 @@ if [ -n "$missing" ]; then
     # shellcheck disable=SC2086 # a list of packages
     sh dist/install-packages.sh /usr/sbin/policy-rc.d $missing
 fi
+
+# $1: a program that Debian lacks, $2: its package in conda-forge
+from_conda_forge() {
+    ! command -v "$1" >/dev/null || return 0
+    command -v micromamba >/dev/null || fail "$1 is missing. Install micromamba, or put $1 from $2 on the PATH"
+    echo "installing: $2"
+    micromamba create --quiet --yes --prefix "/opt/muster-test-tools/$2" --override-channels --channel conda-forge "$2"
+    ln -sf "/opt/muster-test-tools/$2/bin/$1" /usr/local/bin/
+}
+from_conda_forge weed seaweedfs
+
 sh dist/debian.sh cloud-init >/dev/null
 echo "ready for ./muster test --all"

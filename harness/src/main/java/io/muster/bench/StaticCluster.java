@@ -78,21 +78,31 @@ public final class StaticCluster implements AutoCloseable {
         }
     }
 
-    private ServerProcess launch(int member, Map<String, String> variables) {
+    /// The flags that a member and a restore of its data have in common.
+    public List<String> identityFlags(int member) {
         String name = "member" + member;
         String peers = IntStream.range(0, size)
                 .mapToObj(i -> "member" + i + "=" + advertisedPeerUrl(i))
                 .collect(Collectors.joining(","));
+        return List.of(
+                "--name",
+                name,
+                "--data-dir",
+                directory.resolve(name).toString(),
+                "--initial-advertise-peer-urls",
+                advertisedPeerUrl(member),
+                "--initial-cluster",
+                peers);
+    }
+
+    private ServerProcess launch(int member, Map<String, String> variables) {
         List<String> command = new ArrayList<>(program);
+        command.addAll(identityFlags(member));
         command.addAll(List.of(
-                "--name", name,
-                "--data-dir", directory.resolve(name).toString(),
                 "--listen-client-urls",
                         secrets == null ? clientUrl(member) : clientUrl(member) + "," + securedUrl(member),
                 "--advertise-client-urls", clientUrl(member),
-                "--listen-peer-urls", peerUrl(member),
-                "--initial-advertise-peer-urls", advertisedPeerUrl(member),
-                "--initial-cluster", peers));
+                "--listen-peer-urls", peerUrl(member)));
         if (secrets != null) {
             String certificate = secrets.resolve("cert.pem").toString();
             String key = secrets.resolve("key.pem").toString();
@@ -100,7 +110,7 @@ public final class StaticCluster implements AutoCloseable {
             command.addAll(List.of("--peer-cert-file", certificate, "--peer-key-file", key));
             command.addAll(List.of("--peer-trusted-ca-file", certificate, "--peer-client-cert-auth"));
         }
-        return ServerProcess.start(name, directory, variables, command);
+        return ServerProcess.start("member" + member, directory, variables, command);
     }
 
     /// The client URL of a member.

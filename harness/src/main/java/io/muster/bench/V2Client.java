@@ -91,6 +91,17 @@ public record V2Client(String base) {
         }
     }
 
+    /// The value of a metric without labels.
+    public double metric(String name) throws IOException {
+        return get("/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /// Whether the server reports that it is the leader.
     public boolean leads() throws IOException {
         return get("/v2/stats/self").json().path("state").asText().equals("StateLeader");

@@ -38,6 +38,7 @@ public final class V3Bench {
         trials.add(EtcdctlTrial.bothApis());
         trials.add(new EmbeddedTrial());
         trials.add(new WorkloadTrial());
+        trials.add(new BackupTrial());
         return trials;
     }
 }
