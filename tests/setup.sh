@@ -27,6 +27,11 @@ for package in $packages; do
     is_installed "$package" || missing="$missing $package"
 done
 [ "$(id -u)" = 0 ] || fail "run it as root${missing:+; missing packages:$missing}"
+is_installed debootstrap || sh dist/install-packages.sh /usr/sbin/policy-rc.d debootstrap
+# This and the installation each take minutes on one core.
+sh dist/debian.sh cloud-init >/dev/null &
+root_file_systems=$!
+trap wait EXIT
 if [ -n "$missing" ]; then
     echo "installing:$missing"
     # shellcheck disable=SC2086 # a list of packages
@@ -43,5 +48,5 @@ from_conda_forge() {
 }
 from_conda_forge weed seaweedfs
 
-sh dist/debian.sh cloud-init >/dev/null
+wait $root_file_systems
 echo "ready for ./muster test --all"

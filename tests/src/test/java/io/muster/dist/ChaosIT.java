@@ -31,6 +31,7 @@ class ChaosIT {
 
     /// What is planted is done by the harness itself; to its checks it looks as if the members had done it.
     @Test
+    @Tag("tools")
     void whatIsPlantedIsFound() {
         Command chaos = chaos(
                 "--seed=1",
@@ -52,6 +53,7 @@ class ChaosIT {
     }
 
     @Test
+    @Tag("tools")
     void plantedBugsOfSlowDisksAndNarrowLinksAreFound() {
         Command chaos = chaos(
                 "--seed=1",
@@ -69,6 +71,7 @@ class ChaosIT {
     }
 
     @Test
+    @Tag("tools")
     void plantedBugsOfDamageAreFound() {
         Command chaos = chaos(
                 "--seed=1",
