@@ -28,8 +28,10 @@ import java.util.Optional;
 
 /// `backup list`, `verify` and `restore`. They need no running member.
 record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
+    private static final ExitCode ONLY_PAST_IS_DAMAGED = new ExitCode(3);
+
     private interface Work {
-        void on(Catalog catalog, FileProgress progress) throws IOException, InterruptedException;
+        void on(Catalog catalog, FileProgress progress) throws IOException, CommandFailure, InterruptedException;
     }
 
     ExitCode list() throws CommandFailure, InterruptedException {
@@ -44,11 +46,12 @@ record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
             RestorePoint newest = new RestorePoint.Newest();
             Inventory inventory = catalog.select(newest);
             List<String> problems = new ObjectCheck(inventory, progress::at).problems(room);
-            if (!problems.isEmpty()) {
-                throw new IOException(String.join("\n", problems));
-            }
+            problems.forEach(problem -> terminal.printError("Error: " + problem));
             Rebuild.Reached reached =
                     new Rebuild(inventory, newest, true, progress::at, this::warn).into(room, (_, _, _) -> {});
+            if (!problems.isEmpty()) {
+                throw new CommandFailure(ONLY_PAST_IS_DAMAGED, "The newest state is not affected: rebuilt " + reached);
+            }
             terminal.printLine("Verified "
                     + (inventory.snapshots().size() + inventory.changes().size()) + " objects, and rebuilt " + reached);
             if (catalog.timelines().size() > 1) {
@@ -64,6 +67,7 @@ record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
         return perform((catalog, progress) -> {
             var rebuild =
                     new Rebuild(catalog.select(point), point, !to.options().skipHashCheck(), progress::at, this::warn);
+            catalog.alternativesTo(rebuild.inventory()).ifPresent(this::warn);
             directories.prepare(to.paths());
             Rebuild.Reached reached = rebuild.into(to.paths().data(), (origin, image, v3) -> {
                 directories.begin(

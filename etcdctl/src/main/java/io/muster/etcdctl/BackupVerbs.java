@@ -48,6 +48,13 @@ final class BackupVerbs {
                         .printingText());
     }
 
+    /// A line up to the options that only the copy of a data directory has, whose values may look like subcommands.
+    static List<String> beforeBackupDir(List<String> args) {
+        return args.stream()
+                .takeWhile(word -> !word.matches("--?backup-(wal-)?dir"))
+                .toList();
+    }
+
     private static BackupCommands commands(Invocation run, Terminal terminal) throws CommandFailure {
         if (!run.words().isEmpty() || run.line().text(URL).isEmpty()) {
             throw Invocation.usage(

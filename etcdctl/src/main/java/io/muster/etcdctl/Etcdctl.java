@@ -108,7 +108,7 @@ public final class Etcdctl {
 
     private ExitCode perform() throws CommandFailure, InterruptedException {
         // On its own, `backup` is the command for a data directory. Its subcommands belong to neither API.
-        String backup = args.contains("backup") ? v3Program().path(args) : "";
+        String backup = args.contains("backup") ? v3Program().path(BackupVerbs.beforeBackupDir(args)) : "";
         if (backup.startsWith("backup ") || "3".equals(env.get("ETCDCTL_API"))) {
             return v3();
         }

@@ -108,9 +108,12 @@ class BackupCommandsTest {
             member.ok("put confidential confidential");
             awaitBackup();
         }
-        try (LiveMember member = new LiveMember(root.resolve("live"), url())) {
-            member.ok("put confidential again");
-            Eventually.await("the finding", () -> member.run("doctor").out().contains("--backup-key-file is not set"));
+        for (String cluster : List.of("live", "another")) {
+            try (LiveMember member = new LiveMember(root.resolve(cluster), url())) {
+                member.ok("put confidential again");
+                Eventually.await(
+                        "the finding", () -> member.run("doctor").out().contains("--backup-key-file is not set"));
+            }
         }
         for (Path object : objects("")) {
             assertFalse(Files.readString(object, StandardCharsets.ISO_8859_1).contains("confidential"));
@@ -122,6 +125,14 @@ class BackupCommandsTest {
         Path last = objects(".log.gpg").getLast();
         damage(last, Files.readAllBytes(last));
         refuses("is damaged", key);
+    }
+
+    @Test
+    void aBackupDirectoryMayBeNamedLikeASubcommand() {
+        assertContains(
+                "has no data",
+                CommandLine.run(Map.of(), "", List.of("backup", "--data-dir", root.toString(), "--backup-dir", "list"))
+                        .err());
     }
 
     private LiveMember member(String name, String... flags) {

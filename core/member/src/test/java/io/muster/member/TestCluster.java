@@ -297,7 +297,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Sets a member's clock, running or not, wrong by so much.
-    void setClock(long id, Duration error) {
+    public void setClock(long id, Duration error) {
         clockErrors.put(id, error);
     }
 

@@ -39,6 +39,17 @@ public record LogPart(List<Operation> entries, Optional<StateCheck> check) {
         }
     }
 
+    /// The number of entries before the final ones that are later than a time.
+    public int countAt(Instant time) {
+        int count = entries.size();
+        while (count > 0
+                && !(entries.get(count - 1) instanceof Operation.Batch batch
+                        && !batch.time().isAfter(time))) {
+            count--;
+        }
+        return count;
+    }
+
     /// The time of the last entry that has one.
     public Optional<Instant> time() {
         for (Operation entry : entries.reversed()) {

@@ -63,6 +63,16 @@ public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key
         }
     }
 
+    /// The same check, as far as it is possible also without a head.
+    public void requireKey() throws IOException {
+        Optional<Head> head = soundHead();
+        if (head.isPresent()) {
+            requireKeyOf(head.get());
+        } else if (key.isEmpty() && snapshots().stream().anyMatch(Full::encrypted)) {
+            throw new IOException("the backup is encrypted, but --backup-key-file is not set");
+        }
+    }
+
     /// Oldest first.
     public List<Full> snapshots() throws IOException {
         return list(BackupObject.SNAPSHOTS, 0, Full.class);

@@ -6,6 +6,7 @@ import io.muster.backup.format.TimelineId;
 import io.muster.backup.store.ObjectStore;
 import io.muster.member.backup.BackupKey;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,6 +16,9 @@ import java.util.stream.Collectors;
 
 /// The timelines at a backup URL, oldest first.
 public record Catalog(List<Inventory> timelines) {
+    // A member may finish an upload after another has begun the next timeline.
+    private static final Duration OVERLAP = Duration.ofMinutes(1);
+
     /// Lists the timelines.
     ///
     /// @param only the name of one, or empty for all
@@ -64,11 +68,21 @@ public record Catalog(List<Inventory> timelines) {
         return having.isEmpty() ? begun.getLast() : having.getFirst();
     }
 
+    /// A warning if other histories were passed over. The selected one may have been restored from older or other data.
+    public Optional<String> alternativesTo(Inventory selected) {
+        return timelines.stream().allMatch(each -> each.id().sharesHistoryWith(selected.id()))
+                ? Optional.empty()
+                : Optional.of("the backup spans a restore or a forced start. This uses the timeline " + selected.id()
+                        + "; for the data of another one, pass --timeline:" + describe());
+    }
+
     // A cluster that has replaced a lost one without a restore is newer too, but empty.
     private static boolean continues(Inventory later, Inventory earlier) {
+        if (later.id().sharesHistoryWith(earlier.id())) {
+            return later.start().plus(OVERLAP).isAfter(earlier.end());
+        }
         return later.start().isAfter(earlier.end())
-                && (later.id().sharesHistoryWith(earlier.id())
-                        || later.head().filter(Head::restored).isPresent());
+                && later.head().filter(Head::restored).isPresent();
     }
 
     private static boolean reaches(Inventory timeline, RestorePoint point) {

@@ -11,10 +11,8 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// The objects of a timeline at one moment, oldest first.
 ///
@@ -43,15 +41,26 @@ public record Inventory(Timeline timeline, Optional<Head> head, List<Full> snaps
     }
 
     boolean isEmpty() {
-        return times().findAny().isEmpty();
+        return head.isEmpty() && snapshots.isEmpty() && changes.isEmpty();
     }
 
+    // By the order of the log, because a clock may have been wrong in between.
     Instant start() {
-        return times().min(Comparator.naturalOrder()).orElseThrow();
+        return snapshots.isEmpty() ? end() : snapshots.getFirst().time();
     }
 
     Instant end() {
-        return times().max(Comparator.naturalOrder()).orElseThrow();
+        return head.map(Head::time)
+                .orElseGet(() -> changes.isEmpty()
+                        ? snapshots.getLast().time()
+                        : changes.getLast().time());
+    }
+
+    /// Whether the log passes a time, and later returns to before it.
+    boolean repeats(Instant time) {
+        return changes.stream()
+                .dropWhile(each -> !each.time().isAfter(time.plusSeconds(1)))
+                .anyMatch(each -> !each.time().isAfter(time));
     }
 
     public List<Period> periods() {
@@ -95,11 +104,5 @@ public record Inventory(Timeline timeline, Optional<Head> head, List<Full> snaps
                 ? Optional.empty()
                 : Optional.of("the backup has a gap: the log entries " + (last.index() + 1) + " to " + missingThrough
                         + " are missing after " + timeline.name(last));
-    }
-
-    private Stream<Instant> times() {
-        return Stream.concat(
-                head.map(Head::time).stream(),
-                Stream.concat(snapshots.stream(), changes.stream()).map(each -> each.time()));
     }
 }

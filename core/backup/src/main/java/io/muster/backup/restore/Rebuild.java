@@ -70,6 +70,10 @@ public record Rebuild(
                     + "/head is missing or damaged, so the newest changes may be missing too"
                     + remedy(inventory.periods().getLast().to()));
         }
+        if (point instanceof RestorePoint.AtTime(Instant time) && inventory.repeats(time)) {
+            warnings.accept("the cluster's clock was set back, so " + time
+                    + " occurs more than once; this is its last occurrence. Check the result, or use --revision");
+        }
         try (Scratch scratch = Scratch.in(room);
                 RocksDirectory v3 = new RocksDirectory(scratch.directory().resolve("v3"))) {
             Path file = scratch.directory().resolve("snapshot.db");
@@ -123,21 +127,24 @@ public record Rebuild(
         if (state.revision() == lastRevision) {
             return done.time();
         }
+        long whole = chain.lastIndexAt(lastTime);
         long total = chain.changedBytes();
         long bytes = 0;
         try (Downloads downloads = new Downloads(inventory.timeline(), chain.changes())) {
             for (Changes object : chain.changes()) {
                 LogPart part = downloads.next();
-                for (long index = done.index() + 1; index <= object.index(); index++) {
+                long end = object.index() <= whole ? object.index() : object.first() + part.countAt(lastTime) - 1;
+                for (long index = done.index() + 1; index <= end; index++) {
                     if (part.entries().get((int) (index - object.first())) instanceof Operation.Batch batch) {
-                        if (batch.time().isAfter(lastTime)) {
-                            return lastTime;
-                        }
+
                         state.apply(index, batch, lastRevision);
                         if (state.revision() >= lastRevision) {
                             return BackupObject.roundUp(batch.time());
                         }
                     }
+                }
+                if (end < object.index()) {
+                    return lastTime;
                 }
                 compare(object, part, state);
                 state.purge();
@@ -148,7 +155,7 @@ public record Rebuild(
         } catch (DamagedObject e) {
             Instant sound =
                     Collections.max(List.of(done.time(), chain.snapshot().time()));
-            if (!lastTime.isAfter(sound)) {
+            if (done.index() >= whole && !lastTime.isAfter(sound)) {
                 return lastTime;
             }
             throw new IOException(e.getMessage() + remedy(sound), e);

@@ -33,6 +33,7 @@ final class Uploader {
     private final WriterTurn turn;
     private Timeline timeline;
     private int failedReads;
+    private boolean interrupted;
 
     /// The member's last applied batch.
     private record Position(long index, long fingerprint, StateCheck check) {}
@@ -55,7 +56,15 @@ final class Uploader {
         if (member.history() == 0) {
             return false;
         }
-        Optional<Head> stored = findHead();
+        // Another member may have begun a timeline while this one failed.
+        boolean search = interrupted;
+        interrupted = true;
+        boolean done = continueFrom(findHead(search), last);
+        interrupted = !done;
+        return done;
+    }
+
+    private boolean continueFrom(Optional<Head> stored, boolean last) throws IOException, InterruptedException {
         if (stored.isPresent()) {
             health.saw(stored.get());
             source.log().keepFrom(stored.get().index());
@@ -63,6 +72,10 @@ final class Uploader {
         }
         if (!turn.take(stored, member.status().leaderId()) || source.isInDoubt()) {
             upkeep.relieve();
+            if (stored.isPresent() && !stored.get().keyId().equals(timeline.keyId())) {
+                throw new IOException("member " + Long.toHexString(stored.get().writer())
+                        + " uploads without encryption, because it has no --backup-key-file");
+            }
             return true;
         }
         Optional<Instant> confirmed = last ? Optional.empty() : source.catchUp();
@@ -75,16 +88,16 @@ final class Uploader {
                 upkeep.startIfDue(timeline, head);
             }
             extend(head, own, confirmed);
-        } else if (confirmed.isPresent()) {
+        } else if (confirmed.isPresent() && (source.leads() || turn.isAbandoned())) {
             begin(own, confirmed.get(), obstacle.get());
         }
         return confirmed.isPresent();
     }
 
     // A listing costs ten times as much as a read, so it is skipped while the timeline is evidently in use.
-    private Optional<Head> findHead() throws IOException {
+    private Optional<Head> findHead(boolean search) throws IOException {
         TimelineId first = new TimelineId(member.clusterId(), member.history(), 1);
-        if (timeline.id().sharesHistoryWith(first)) {
+        if (!search && timeline.id().sharesHistoryWith(first)) {
             Optional<Head> head = timeline.soundHead();
             if (source.leads() ? turn.isOwn(head) : turn.isAdvancedByOther(head)) {
                 return head;
@@ -129,6 +142,10 @@ final class Uploader {
     }
 
     private void begin(Position own, Instant time, String reason) throws IOException {
+        List<TimelineId> existing = TimelineId.in(store);
+        for (TimelineId id : existing) {
+            open(id).requireKey();
+        }
         upkeep.cancel();
         // A folder without objects is reused, so that failing attempts leave only one.
         if (!timeline.snapshots().isEmpty() || !timeline.changesAfter(0).isEmpty()) {
@@ -142,7 +159,7 @@ final class Uploader {
                 source.settings().url(),
                 reason);
         upkeep.startIfDue(timeline, head);
-        if (!TimelineId.in(store).stream().allMatch(timeline.id()::sharesHistoryWith)) {
+        if (!existing.stream().allMatch(timeline.id()::sharesHistoryWith)) {
             LOG.warn(
                     "{} also has backups of another cluster or history; they are kept apart, and never expire",
                     source.settings().url());

@@ -29,6 +29,11 @@ final class WriterTurn {
     boolean take(Optional<Head> head, long leader) {
         idleRounds = head.equals(last) && leader != 0 ? idleRounds + 1 : 0;
         last = head;
-        return leader == self || leader == 0 || isOwn(head) || idleRounds >= IDLE_ROUNDS;
+        return leader == self || leader == 0 || isOwn(head) || isAbandoned();
+    }
+
+    /// Whether nobody has written the head for several rounds.
+    boolean isAbandoned() {
+        return idleRounds >= IDLE_ROUNDS;
     }
 }

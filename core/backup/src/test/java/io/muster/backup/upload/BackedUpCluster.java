@@ -16,6 +16,7 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.TestCluster;
+import io.muster.member.backup.BackupKey;
 import io.muster.member.backup.BackupService;
 import io.muster.member.backup.BackupSettings;
 import io.muster.mvcc.MvccStore;
@@ -44,6 +45,7 @@ final class BackedUpCluster implements AutoCloseable {
     final Path target;
     volatile Duration clockAhead = Duration.ZERO;
     Duration retention = Duration.ZERO;
+    Optional<BackupKey> key = Optional.empty();
 
     private final Path root;
     private final Map<Long, BackupService.Running> backups = new TreeMap<>();
@@ -59,7 +61,7 @@ final class BackedUpCluster implements AutoCloseable {
 
     void startBackup(long id) {
         var settings = new BackupSettings(
-                new BackupUrl.Directory(target.toString()), Optional.empty(), Duration.ofMillis(400), retention, 0);
+                new BackupUrl.Directory(target.toString()), key, Duration.ofMillis(400), retention, 0);
         backups.put(
                 id,
                 new ContinuousBackup.Service()
@@ -105,8 +107,7 @@ final class BackedUpCluster implements AutoCloseable {
     }
 
     Catalog catalog() throws IOException {
-        return Catalog.read(
-                ObjectStore.open(new BackupUrl.Directory(target.toString()), DiskReserve.NONE), Optional.empty(), "");
+        return Catalog.read(ObjectStore.open(new BackupUrl.Directory(target.toString()), DiskReserve.NONE), key, "");
     }
 
     State restore(RestorePoint point) throws IOException, InterruptedException {

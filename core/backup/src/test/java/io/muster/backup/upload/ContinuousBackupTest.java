@@ -15,6 +15,7 @@ import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.member.CommittedLog;
 import io.muster.member.TestCluster;
+import io.muster.member.backup.BackupKey;
 import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;
@@ -30,7 +31,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -189,6 +192,52 @@ class ContinuousBackupTest {
             }
             // The older snapshot still leads to the newest state.
             Files.write(cluster.target.resolve(cluster.awaitBackup().timeline().name(taken.getLast())), new byte[9]);
+            cluster.assertRestoresV2();
+        }
+    }
+
+    @Test
+    void aClockThatWasAheadDoesNotCutARestoreShort() throws Exception {
+        try (BackedUpCluster cluster = single(Duration.ZERO)) {
+            for (Duration error : List.of(Duration.ofHours(1), Duration.ZERO)) {
+                cluster.members.setClock(1, error);
+                Eventually.await("the log's clock", () -> {
+                    cluster.write(1);
+                    return Duration.between(
+                                            cluster.now().plus(error),
+                                            cluster.awaitBackup()
+                                                    .changes()
+                                                    .getLast()
+                                                    .time())
+                                    .toMinutes()
+                            == 0;
+                });
+            }
+            long index = cluster.restore(new RestorePoint.Newest()).v2().index();
+            Instant time = cluster.now();
+            cluster.write(1);
+            cluster.awaitBackup();
+            assertEquals(
+                    index, cluster.restore(new RestorePoint.AtTime(time)).v2().index());
+        }
+    }
+
+    @Test
+    void aRollingRestartAddsAKey() throws Exception {
+        try (BackedUpCluster cluster = new BackedUpCluster(root, 3)) {
+            cluster.members.ids().forEach(cluster::startBackup);
+            cluster.awaitBackup();
+            cluster.key = Optional.of(BackupKey.read(
+                    Files.writeString(root.resolve("key"), UUID.randomUUID().toString())));
+            for (long id : cluster.members.ids()) {
+                cluster.stopBackup(id);
+                cluster.members.stop(id);
+                cluster.members.startMember(id);
+                cluster.startBackup(id);
+                cluster.write(1);
+                cluster.awaitBackup();
+            }
+            assertEquals(2, cluster.awaitBackup().id().number());
             cluster.assertRestoresV2();
         }
     }
