@@ -21,6 +21,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /// Objects as files that only their owner can read. Several machines may share the directory.
@@ -82,10 +83,12 @@ record DirectoryStore(Path root, DiskReserve reserve) implements ObjectStore {
     }
 
     @Override
-    public void discardUnfinished(String folder, Instant now) throws IOException {
+    public void discardUnfinished(String folder, Instant now, Instant superseded) throws IOException {
         forEach(root.resolve(folder), file -> {
             if (file.getFileName().toString().startsWith(DRAFT)
-                    && Files.getLastModifiedTime(file).toInstant().isBefore(now.minus(ABANDONED_AFTER))) {
+                    && Files.getLastModifiedTime(file)
+                            .toInstant()
+                            .isBefore(Collections.max(List.of(superseded, now.minus(ABANDONED_AFTER))))) {
                 Files.delete(file);
             }
         });

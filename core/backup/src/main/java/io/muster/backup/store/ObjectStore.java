@@ -47,7 +47,9 @@ public interface ObjectStore extends AutoCloseable {
     void delete(String name) throws IOException;
 
     /// Frees the space of uploads into a top-level folder that were abandoned.
-    void discardUnfinished(String folder, Instant now) throws IOException;
+    ///
+    /// @param superseded the time of a complete snapshot, which makes earlier uploads needless
+    void discardUnfinished(String folder, Instant now, Instant superseded) throws IOException;
 
     @Override
     void close();

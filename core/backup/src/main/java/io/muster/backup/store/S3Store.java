@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -106,12 +107,14 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url) impleme
     }
 
     @Override
-    public void discardUnfinished(String folder, Instant now) throws IOException {
+    public void discardUnfinished(String folder, Instant now, Instant superseded) throws IOException {
         call("list or abort unfinished", () -> {
             for (MultipartUpload upload : s3.listMultipartUploadsPaginator(
                             request -> request.bucket(url.bucket()).prefix(url.prefix() + folder))
                     .uploads()) {
-                if (began(upload).orElse(now).isBefore(now.minus(ABANDONED_AFTER))) {
+                if (began(upload)
+                        .orElse(now)
+                        .isBefore(Collections.max(List.of(superseded, now.minus(ABANDONED_AFTER))))) {
                     s3.abortMultipartUpload(request ->
                             request.bucket(url.bucket()).key(upload.key()).uploadId(upload.uploadId()));
                 }

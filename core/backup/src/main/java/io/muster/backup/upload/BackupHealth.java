@@ -108,7 +108,7 @@ final class BackupHealth {
                             "",
                             "the backup at " + settings.url()
                                     + (known == null
-                                            ? " has no state that is known to be restorable"
+                                            ? " has not been seen complete since the member started"
                                             : " is " + age().toSeconds() + " s behind, at "
                                                     + known.truncatedTo(ChronoUnit.SECONDS)),
                             "it catches up by itself once the cluster has a quorum and the target accepts the uploads; see the leader's log"));

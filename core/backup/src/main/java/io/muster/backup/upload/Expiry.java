@@ -37,7 +37,13 @@ record Expiry(Timeline timeline, Duration retention, Instant now) {
             }
         }
         for (TimelineId id : own) {
-            timeline.store().discardUnfinished(id + "/", now);
+            timeline.store()
+                    .discardUnfinished(
+                            id + "/",
+                            now,
+                            snapshots.isEmpty()
+                                    ? Instant.MIN
+                                    : snapshots.getLast().time());
         }
     }
 }

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +71,7 @@ class ObjectStoreTest {
             assertThrows(NoSuchFileException.class, () -> store.get("t/f/1", _ -> {}));
             store.put("t/f/1", out -> {
                 out.write(bytes);
-                store.discardUnfinished("t/", Instant.now());
+                store.discardUnfinished("t/", Instant.now(), Instant.MIN);
             });
             store.get("t/f/1", in -> assertArrayEquals(bytes, in.readAllBytes()));
             assertEquals(List.of("1"), names(store, "0", "9"));
@@ -87,7 +86,8 @@ class ObjectStoreTest {
                     IOException.class,
                     () -> store.put("t/f/1", out -> {
                         out.write(new byte[9 << 20]);
-                        store.discardUnfinished("t/", Instant.now().plus(Duration.ofDays(2)));
+                        store.discardUnfinished(
+                                "t/", Instant.now(), Instant.now().plusSeconds(5));
                     }));
             assertEquals(List.of(), names(store, "0", "9"));
         }
