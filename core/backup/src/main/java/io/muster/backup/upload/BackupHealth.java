@@ -44,6 +44,7 @@ final class BackupHealth {
     private final Counter failed;
     private final Map<Job, String> failures = new ConcurrentSkipListMap<>();
     private volatile @Nullable Instant newest;
+    private volatile boolean stopped;
 
     BackupHealth(BackupSettings settings, InstantSource clock, MeterRegistry meters) {
         this.settings = settings;
@@ -72,6 +73,9 @@ final class BackupHealth {
     }
 
     void failed(Job job, Exception cause) {
+        if (stopped) {
+            return;
+        }
         failed.increment();
         String text = "cannot " + job.text + " at " + settings.url() + ": " + Reason.of(cause);
         String before = failures.put(job, text);
@@ -91,6 +95,14 @@ final class BackupHealth {
     void relieved() {
         failures.remove(Job.SNAPSHOT);
         failures.remove(Job.RETENTION);
+    }
+
+    /// Call before the jobs are interrupted.
+    void stop(boolean finished) {
+        stopped = true;
+        if (!finished || isFailing(Job.CHANGES) || isFailing(Job.SNAPSHOT)) {
+            LOG.warn("stopping while the backup at {} may lack the last {} s", settings.url(), age().toSeconds());
+        }
     }
 
     boolean isFailing(Job job) {
@@ -115,12 +127,14 @@ final class BackupHealth {
         }
         failures.values().stream()
                 .findFirst()
-                .ifPresent(text -> found.add(new Problem(
-                        false,
-                        "backup-target",
-                        "",
-                        text,
-                        "correct the target or the member's backup settings; the member keeps trying")));
+                .ifPresent(
+                        text -> found.add(
+                                new Problem(
+                                        false,
+                                        "backup-target",
+                                        "",
+                                        text,
+                                        "the member keeps trying; correct the target or the credentials file, or correct another setting and restart it")));
         return found;
     }
 

@@ -67,6 +67,7 @@ public final class ContinuousBackup implements BackupService.Running {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        health.stop(!thread.isAlive());
         thread.interrupt();
         upkeep.cancel();
         Optional.ofNullable(store).ifPresent(ObjectStore::close);
