@@ -19,18 +19,18 @@ import java.util.Set;
 /// New files and directories belong to their owner alone, whatever the umask. An operator may open a
 /// directory to its group, for example for backups; the group may then also read files created in it later.
 /// Existing files keep their permissions.
-final class FilePermissions {
+public final class FilePermissions {
     private static final String OWNER = "rwx------";
 
     private FilePermissions() {}
 
     /// Creates a directory and its missing parents, for the owner alone.
-    static void makeDirectory(Path directory) throws IOException {
+    public static void makeDirectory(Path directory) throws IOException {
         Files.createDirectories(directory, of(OWNER));
     }
 
     /// Creates a directory for the users that may read its parent.
-    static void makeDirectoryWithin(Path above, Path directory) throws IOException {
+    public static void makeDirectoryWithin(Path above, Path directory) throws IOException {
         Files.createDirectories(directory, of(isOpenToGroup(above) ? "rwxr-x---" : OWNER));
     }
 

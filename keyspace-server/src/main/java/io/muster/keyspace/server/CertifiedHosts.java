@@ -5,6 +5,7 @@ import io.muster.common.os.Reason;
 import io.muster.common.tls.UnusableTls;
 import io.muster.http.server.ServerUrl;
 import io.muster.keyspace.server.config.ServerAddresses;
+import io.muster.keyspace.server.config.ServerConfig;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -20,7 +21,8 @@ final class CertifiedHosts {
     private CertifiedHosts() {}
 
     /// The hosts of its URLs and loopback. A wildcard stands for the machine's current addresses.
-    static List<String> of(ServerAddresses addresses) throws UnusableTls {
+    static List<String> of(ServerConfig config) throws UnusableTls {
+        ServerAddresses addresses = config.addresses();
         Set<String> hosts = new LinkedHashSet<>();
         for (List<ServerUrl> urls : List.of(
                 addresses.advertiseClients(),
@@ -31,6 +33,7 @@ final class CertifiedHosts {
                 hosts.addAll(UrlSyntax.isWildcard(url.host()) ? machineAddresses() : List.of(url.host()));
             }
         }
+        config.pod().ifPresent(pod -> hosts.addAll(pod.hostNames()));
         hosts.addAll(List.of("localhost", "127.0.0.1", "::1"));
         return hosts.stream().map(host -> host.replaceFirst("%.*|\\.$", "")).toList();
     }

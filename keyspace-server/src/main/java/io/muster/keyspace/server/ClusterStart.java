@@ -13,6 +13,7 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.join.AutoJoin;
 import io.muster.keyspace.server.join.CloneCheck;
 import io.muster.keyspace.server.join.Joiner;
+import io.muster.keyspace.server.pod.PodStart;
 import io.muster.keyspace.server.v04.MachineStart;
 import io.muster.member.VersionGuard;
 import io.muster.member.cluster.BootstrapHttp;
@@ -53,6 +54,9 @@ final class ClusterStart {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
         }
         if (present.isPresent()) {
+            if (config.pod().isPresent()) {
+                new PodStart(config).awaitAdmission(present.get());
+            }
             ResumedMember.requireNewAddress(config, present.get(), pending);
             if (config.forceNewCluster()) {
                 NewHistoryCheck.ofForcedStart(present.get(), ForcedStartMark.isSet(config.dataDir()), tls);
@@ -62,6 +66,9 @@ final class ClusterStart {
                 CloneCheck.refuseStart(config, present.get(), tls);
             }
             return new StartRole.Member(ResumedMember.of(config, present.get()));
+        }
+        if (config.pod().isPresent()) {
+            return new PodStart(config).find(tls);
         }
         if (config.join().filter(JoinSettings::isAuto).isPresent()) {
             Optional<StartRole> resumed = new DiscoveryStart(config, setup).resume();

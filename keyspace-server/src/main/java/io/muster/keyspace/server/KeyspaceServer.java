@@ -18,6 +18,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.StartProgress;
 import io.muster.keyspace.server.config.Invocation;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.pod.ScaleDown;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.Member;
 import io.muster.member.MemberView;
@@ -107,6 +108,10 @@ public final class KeyspaceServer implements RunningServer {
     /// The running member.
     public MemberView view() {
         return current.member();
+    }
+
+    ServingMember current() {
+        return current;
     }
 
     /// Whether it has stopped, which a removed member does by itself.
@@ -263,7 +268,7 @@ public final class KeyspaceServer implements RunningServer {
             log().warn("unless this member was removed or replaced on purpose, keep a copy of its data-dir: after"
                     + " etcdctl recover or --force-new-cluster, the cluster may lack writes that this one has");
         }
-        if (exitStatus != 0) {
+        if (exitStatus != 0 && config.pod().isEmpty()) {
             log().warn("this member will not start again; {}", OwnRemoval.remedy(config.dataDir()));
         }
         close();
@@ -312,8 +317,13 @@ public final class KeyspaceServer implements RunningServer {
         if (Storage.hasV3(config.dataDir())) {
             ClassPreloader.startV3();
         }
+        var started = new CompletableFuture<RunningServer>();
+        if (config.pod().isPresent()) {
+            StopSignal.delayBy(new PodStop(config.dataDir(), started), ScaleDown.STOP_DELAY_MAX);
+        }
         try (RunningServer server =
                 StartProgress.observe(ConditionReporter::waiting, () -> RunningServer.start(config))) {
+            started.complete(server);
             ConditionReporter.start(server);
             SystemdNotice.ready();
             if (TlsPolicy.isSecure(config.addresses().listenOutside())
@@ -328,6 +338,8 @@ public final class KeyspaceServer implements RunningServer {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } finally {
+            started.cancel(false);
         }
         return 0;
     }

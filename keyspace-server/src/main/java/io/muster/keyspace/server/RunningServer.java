@@ -7,6 +7,7 @@ import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
+import io.muster.keyspace.server.pod.PodStart;
 import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.Machine;
@@ -68,6 +69,9 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         Logger log = LoggerFactory.getLogger(RunningServer.class);
         config.logging().levels().apply();
         StartLog.greet(config, log);
+        if (config.pod().isPresent()) {
+            new PodStart(config).setAsideIfRemoved();
+        }
         OwnRemoval.refuseStart(config);
         List<EtcdOrigin> origin = new ArrayList<>();
         WrittenState written = takeOver(config, new V3Guard(config, log::warn).andThen(origin::add));

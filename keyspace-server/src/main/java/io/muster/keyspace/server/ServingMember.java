@@ -18,6 +18,7 @@ import io.muster.http.tls.CertificateMeters;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.pod.ScaleDown;
 import io.muster.keyspace.server.v04.MachineChanges;
 import io.muster.keyspace.server.v04.MachineHeartbeat;
 import io.muster.keyspace.server.v04.MachineRemoval;
@@ -54,9 +55,11 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             Optional<AddressPublisher> publisher,
             Optional<SecretUpkeep> secret,
             Optional<RotationCatchUp> rotation,
-            Optional<BackupService.Running> backup) {
+            Optional<BackupService.Running> backup,
+            Optional<ScaleDown> scaleDown) {
         void close() {
             ready.close();
+            scaleDown.ifPresent(ScaleDown::close);
             rotation.ifPresent(RotationCatchUp::close);
             publisher.ifPresent(AddressPublisher::close);
             heartbeat.ifPresent(MachineHeartbeat::close);
@@ -176,7 +179,8 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                         publisher,
                         secret,
                         config.tls().secret().map(given -> new RotationCatchUp(config, given, member)),
-                        backup)));
+                        backup,
+                        ScaleDown.begin(config, member))));
     }
 
     @Override

@@ -32,6 +32,7 @@ final class FlagValues {
     private static final String FILE_VARIABLE = "ETCD_CONFIG_FILE";
 
     private final FlagTable table;
+    private final Map<String, String> allVariables;
     private Dialect dialect;
     private @Nullable FlagValues withoutFileVariable;
     private final Map<Flag, String> given = new LinkedHashMap<>();
@@ -44,6 +45,7 @@ final class FlagValues {
     /// Reads all sources. The command line wins over variables, and variables win over files. Empty variables
     /// count as absent. As in etcd, `--config-file` replaces all other sources of etcd's flags.
     FlagValues(List<String> args, Map<String, String> environment) {
+        allVariables = environment;
         dialect = dialect(args, environment);
         table = dialect == Dialect.V0_4 ? V04Flags.TABLE : EtcdFlags.TABLE;
         readArguments(new FlagScanner(args));
@@ -71,6 +73,11 @@ final class FlagValues {
 
     FlagTable table() {
         return table;
+    }
+
+    /// A variable that belongs to no flag.
+    String variable(String name, String otherwise) {
+        return allVariables.getOrDefault(name, otherwise);
     }
 
     boolean helpAsked() {

@@ -13,11 +13,13 @@ import java.util.stream.Stream;
 
 /// The flags of `--join`.
 ///
-/// @param endpoints client URLs of the cluster; empty for `auto`
+/// @param endpoints client URLs of the cluster; empty for `auto` and `kubernetes`
 /// @param login `name:password`; empty for none
 /// @param tls the files for connections to client ports
 /// @param replaceAfter how long any member must have been unreachable to be replaced; zero for never
-public record JoinSettings(List<String> endpoints, String login, TlsSource tls, Duration replaceAfter) {
+/// @param pod present for `kubernetes`
+public record JoinSettings(
+        List<String> endpoints, String login, TlsSource tls, Duration replaceAfter, Optional<PodSettings> pod) {
 
     /// Empty without `--join`.
     static Optional<JoinSettings> read(FlagValues values, TlsConfig config, Consumer<String> faults) {
@@ -29,7 +31,7 @@ public record JoinSettings(List<String> endpoints, String login, TlsSource tls, 
         if (join.isEmpty()) {
             return Optional.empty();
         }
-        List<String> endpoints = join.equals("auto")
+        List<String> endpoints = List.of("auto", "kubernetes").contains(join)
                 ? List.of()
                 : Stream.of(join.split(",", -1))
                         .map(url -> url.strip().replaceFirst("/$", ""))
@@ -63,16 +65,17 @@ public record JoinSettings(List<String> endpoints, String login, TlsSource tls, 
                 endpoints,
                 login,
                 config.secret().isPresent() ? config.toClientPorts() : files,
-                ReplaceAfter.parse(after)));
+                ReplaceAfter.parse(after),
+                join.equals("kubernetes") ? PodSettings.read(values, faults) : Optional.empty()));
     }
 
     public boolean isAuto() {
-        return endpoints.isEmpty();
+        return endpoints.isEmpty() && pod.isEmpty();
     }
 
     /// Omits the password.
     @Override
     public String toString() {
-        return isAuto() ? "auto" : String.join(",", endpoints);
+        return pod.isPresent() ? "kubernetes" : isAuto() ? "auto" : String.join(",", endpoints);
     }
 }

@@ -58,6 +58,10 @@ public record ServerConfig(
         return mode != ServerMode.PROXY && join.filter(named -> !named.isAuto()).isPresent();
     }
 
+    public Optional<PodSettings> pod() {
+        return join.flatMap(JoinSettings::pod);
+    }
+
     public Path dataDir() {
         return data.dataDir();
     }

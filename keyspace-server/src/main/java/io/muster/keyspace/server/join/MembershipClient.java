@@ -62,7 +62,8 @@ public final class MembershipClient implements AutoCloseable {
                 List.of(),
                 login.isEmpty() ? config.join().map(JoinSettings::login).orElse("") : login,
                 config.join().map(JoinSettings::tls).orElseGet(config.tls()::toClientPorts),
-                Duration.ZERO);
+                Duration.ZERO,
+                Optional.empty());
         this.client = new JoinClient(settings, clients.rules());
     }
 

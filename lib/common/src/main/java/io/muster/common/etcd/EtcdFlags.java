@@ -126,7 +126,7 @@ public final class EtcdFlags {
                 obeyed("initial-cluster", TEXT, "", "initial members as name=peer-url,... (default: this member only)"),
                 obeyed("initial-cluster-state", new Kind.Choice(List.of("new", "existing")), "new", "new or existing"),
                 obeyed("initial-cluster-token", TEXT, "etcd-cluster", "unique cluster token used at bootstrap"),
-                obeyed("join", TEXT, "", "without data, join the cluster at these client URLs, or auto"),
+                obeyed("join", TEXT, "", "without data, join the cluster at these client URLs, or auto, or kubernetes"),
                 obeyed(
                         "join-replace-after",
                         new Kind.Interval(),

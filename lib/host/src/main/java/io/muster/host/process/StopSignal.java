@@ -3,6 +3,7 @@ package io.muster.host.process;
 import io.muster.common.os.StandardOutput;
 import java.time.Duration;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// The orderly stop after SIGTERM and SIGINT. The serving thread is interrupted and gets time to close its
@@ -12,6 +13,9 @@ public final class StopSignal {
     private static final Duration CLOSING_MAX = Duration.ofSeconds(9);
 
     private static volatile boolean signaled;
+    private static volatile @Nullable Delay delay;
+
+    private record Delay(Runnable task, Duration limit) {}
 
     private StopSignal() {}
 
@@ -43,11 +47,25 @@ public final class StopSignal {
         return () -> withdraw(hook);
     }
 
+    /// Keeps the server running after a signal, until a task has ended or the limit has passed.
+    public static void delayBy(Runnable task, Duration limit) {
+        delay = new Delay(task, limit);
+    }
+
+    /// Whether a signal has arrived, also while its effect is delayed.
+    public static boolean isSignaled() {
+        return signaled;
+    }
+
     private static void end(Thread serving) {
         signaled = true;
         LoggerFactory.getLogger(StopSignal.class).info("received a signal to stop, shutting down...");
-        serving.interrupt();
         try {
+            Delay first = delay;
+            if (first != null) {
+                var _ = Thread.ofPlatform().daemon().start(first.task).join(first.limit);
+            }
+            serving.interrupt();
             boolean closed = serving.join(CLOSING_MAX);
             if (!closed) {
                 System.err.println("not everything closed within " + CLOSING_MAX.toSeconds() + " s");

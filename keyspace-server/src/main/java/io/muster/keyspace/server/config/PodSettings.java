@@ -1,0 +1,71 @@
+package io.muster.keyspace.server.config;
+
+import io.muster.keyspace.membership.MemberInfo;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// The place of a member in a StatefulSet.
+///
+/// @param set the name of the StatefulSet, and of its ConfigMap and client service
+/// @param api the URL of the Kubernetes API
+/// @param account the directory with the service account's files
+public record PodSettings(String set, int ordinal, String peerUrl, String api, Path account) {
+    private static final String ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
+
+    static Optional<PodSettings> read(FlagValues values, Consumer<String> faults) {
+        String name = values.text("name");
+        String url = values.text("initial-advertise-peer-urls");
+        Matcher parts = Pattern.compile("([a-z0-9-]+)-(0|[1-9][0-9]{0,3})").matcher(name);
+        if (!parts.matches() || !url.matches("https?://" + name + "\\.[^,/]+")) {
+            faults.accept("--join=kubernetes cannot use the name " + name + " with " + url
+                    + "; use the pod's name, and one peer URL with the host POD.SERVICE");
+            return Optional.empty();
+        }
+        // All pods share their flags, so each would form a cluster of its own.
+        if (values.isOn("force-new-cluster")) {
+            faults.accept("--force-new-cluster contradicts --join=kubernetes; run etcdctl recover in one pod instead");
+        }
+        String host = values.variable("KUBERNETES_SERVICE_HOST", "kubernetes.default.svc");
+        String api = "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
+                + values.variable("KUBERNETES_SERVICE_PORT", "443");
+        return Optional.of(new PodSettings(
+                parts.group(1),
+                Integer.parseInt(parts.group(2)),
+                url,
+                api,
+                Path.of(values.variable("MUSTER_SERVICE_ACCOUNT_DIR", ACCOUNT))));
+    }
+
+    public String nameOf(int other) {
+        return set + "-" + other;
+    }
+
+    public String peerUrlOf(int other) {
+        return peerUrl.replace("//" + nameOf(ordinal) + ".", "//" + nameOf(other) + ".");
+    }
+
+    /// The ordinal of a member's pod; -1 for a member outside the StatefulSet.
+    public int ordinalOf(MemberInfo member) {
+        Matcher host = Pattern.compile("//" + set + "-([0-9]{1,4})\\.").matcher(String.join(",", member.peerUrls()));
+        int found = host.find() ? Integer.parseInt(host.group(1)) : -1;
+        return member.peerUrls().contains(peerUrlOf(found)) ? found : -1;
+    }
+
+    /// The names under which clients reach this pod and the two services, with each length of the domain.
+    public List<String> hostNames() {
+        List<String> labels = List.of(peerUrl.replaceAll(".*//|:[0-9]+$", "").split("\\.", -1));
+        List<String> names = new ArrayList<>();
+        for (int end = 2; end <= labels.size(); end++) {
+            String domain =
+                    labels.subList(2, end).stream().map(label -> "." + label).collect(Collectors.joining());
+            names.addAll(List.of(set + domain, labels.get(1) + domain, String.join(".", labels.subList(0, end))));
+        }
+        return names;
+    }
+}

@@ -1,0 +1,112 @@
+package io.muster.keyspace.server.pod;
+
+import io.muster.common.os.DurableFile;
+import io.muster.keyspace.server.config.PodSettings;
+import io.muster.member.cluster.InitialCluster;
+import io.muster.storage.FilePermissions;
+import io.muster.storage.MemberIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.IntStream;
+
+/// Keeps a StatefulSet to one cluster. Its ConfigMap names that cluster, even if every volume is lost, and lists the
+/// pods that wait without data.
+record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
+    private static final String CLUSTER = "cluster";
+
+    /// What a pod without data does while no member responds.
+    sealed interface Step {
+        /// Starts a new cluster as its only member.
+        record Bootstrap(InitialCluster cluster) implements Step {}
+
+        record Wait(String reason) implements Step {}
+    }
+
+    Step next(int replicas) throws IOException, InterruptedException {
+        KubernetesApi.Entries entries = api.read();
+        String recorded = entries.values().get(CLUSTER);
+        List<String> others = withData(entries, replicas);
+        if (recorded == null && pod.ordinal() == 0 && others.isEmpty()) {
+            FilePermissions.makeDirectory(dataDir);
+            DurableFile.write(claim(), UUID.randomUUID().toString(), DurableFile.OWNER_ONLY);
+            return record(entries, claimed().clusterId()) ? new Step.Bootstrap(claimed()) : next(replicas);
+        }
+        if (Files.exists(claim()) && Long.toHexString(claimed().clusterId()).equals(recorded)) {
+            return new Step.Bootstrap(claimed());
+        }
+        Map<String, String> values = new TreeMap<>(entries.values());
+        if (values.put(name(), "empty") == null) {
+            var _ = api.replace(entries, values);
+        }
+        return new Step.Wait(
+                recorded == null
+                        ? "a new cluster needs " + (others.isEmpty() ? List.of(pod.nameOf(0)) : others)
+                                + " to start without data"
+                        : "the ConfigMap " + pod.set()
+                                + " shows that a cluster exists, but no member responds yet; if all volumes are lost, restore a backup");
+    }
+
+    /// Records a restored cluster in place of the former one, or returns why it must wait.
+    Optional<String> adopt(MemberIdentity restored) throws IOException, InterruptedException {
+        KubernetesApi.Entries entries = api.read();
+        List<String> others = new ArrayList<>(withData(entries, api.replicas()));
+        restored.members().forEach(member -> others.remove(member.name()));
+        if (!others.isEmpty()) {
+            return Optional.of("the restored cluster needs " + others + " to start without data; delete their volumes");
+        }
+        // Without the list, so that a second restored pod does not rely on it.
+        return api.replace(entries, Map.of(CLUSTER, Long.toHexString(restored.clusterId())))
+                ? Optional.empty()
+                : adopt(restored);
+    }
+
+    /// Records that this pod has a cluster's data, or returns why it must not serve that.
+    Optional<String> confirm(long clusterId) throws IOException, InterruptedException {
+        Files.deleteIfExists(claim());
+        KubernetesApi.Entries entries = api.read();
+        String own = Long.toHexString(clusterId);
+        String recorded = entries.values().getOrDefault(CLUSTER, own);
+        if (!recorded.equals(own)) {
+            return Optional.of("this pod's volume has the cluster " + own + ", but the ConfigMap " + pod.set()
+                    + " names " + recorded
+                    + "; delete the volumes of the cluster that you do not need, and name the other one there");
+        }
+        return record(entries, clusterId) ? Optional.empty() : confirm(clusterId);
+    }
+
+    private boolean record(KubernetesApi.Entries entries, long clusterId) throws IOException, InterruptedException {
+        Map<String, String> values = new TreeMap<>(entries.values());
+        values.put(CLUSTER, Long.toHexString(clusterId));
+        values.remove(name());
+        return values.equals(entries.values()) || api.replace(entries, values);
+    }
+
+    // Those that have not started yet may have a volume of an earlier installation.
+    private List<String> withData(KubernetesApi.Entries entries, int replicas) {
+        return IntStream.range(0, replicas)
+                .mapToObj(pod::nameOf)
+                .filter(other -> !other.equals(name()) && !entries.values().containsKey(other))
+                .toList();
+    }
+
+    private String name() {
+        return pod.nameOf(pod.ordinal());
+    }
+
+    private InitialCluster claimed() throws IOException {
+        return new InitialCluster(
+                List.of(InitialCluster.member(name(), List.of(pod.peerUrl()), Files.readString(claim()))));
+    }
+
+    // The first pod may be killed after it has changed the ConfigMap, and before its member exists.
+    private Path claim() {
+        return dataDir.resolve("bootstrap");
+    }
+}

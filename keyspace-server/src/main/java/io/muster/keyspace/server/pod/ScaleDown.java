@@ -1,0 +1,166 @@
+package io.muster.keyspace.server.pod;
+
+import io.muster.common.os.Reason;
+import io.muster.keyspace.MembershipOutcome;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberVerdict;
+import io.muster.keyspace.server.config.PodSettings;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.member.Member;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Removes the members whose pods a StatefulSet no longer has. The leader does it, one at a time and only while a
+/// quorum remains. Zero replicas stop the cluster, and remove nobody.
+public final class ScaleDown implements AutoCloseable {
+    /// With the time to close, less than the chart's grace period.
+    public static final Duration STOP_DELAY_MAX = Duration.ofSeconds(100);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ScaleDown.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+    private static final Duration POLL = Duration.ofMillis(500);
+    // An uninstallation deletes the service account, but an API server that starts refuses it too.
+    private static final int MAX_REFUSALS = 60;
+    private static final int ROUNDS_PER_RECORD = 30;
+
+    private final PodSettings pod;
+    private final Member member;
+    private final KubernetesApi api;
+    private final BootstrapRecord record;
+    private final Thread thread =
+            Thread.ofPlatform().name("scale-down").daemon().unstarted(this::run);
+    private volatile String notice = "";
+
+    private ScaleDown(PodSettings pod, Path dataDir, Member member) throws IOException {
+        this.pod = pod;
+        this.member = member;
+        this.api = new KubernetesApi(pod);
+        this.record = new BootstrapRecord(api, pod, dataDir);
+    }
+
+    /// Empty for a member that is not a pod, or has no service account.
+    public static Optional<ScaleDown> begin(ServerConfig config, Member member) {
+        if (config.pod().isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            ScaleDown started = new ScaleDown(config.pod().get(), config.dataDir(), member);
+            started.thread.start();
+            return Optional.of(started);
+        } catch (IOException e) {
+            LOG.error("a scale-down will not remove members: {}", Reason.of(e));
+            return Optional.empty();
+        }
+    }
+
+    /// Returns once the member may stop. Kubernetes stops all surplus pods at once, and in an upgrade also one that
+    /// stays, but the removals need their votes.
+    public void awaitCompletion() throws InterruptedException {
+        for (int refusals = 0; refusals < MAX_REFUSALS && !member.gone().isDone(); ) {
+            try {
+                int replicas = api.replicas();
+                refusals = 0;
+                // A member that is removed from the list votes until the group has dropped it.
+                Set<Long> listed = member.members().stream().map(MemberInfo::id).collect(Collectors.toSet());
+                if (replicas == 0
+                        || (pod.ordinal() < replicas
+                                && surplus(replicas).isEmpty()
+                                && listed.containsAll(member.voters()))) {
+                    return;
+                }
+            } catch (KubernetesApi.Refusal e) {
+                refusals++;
+            } catch (IOException e) {
+                report(e);
+            }
+            Thread.sleep(POLL);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        api.close();
+    }
+
+    private void run() {
+        try {
+            for (long round = 0; ; Thread.sleep(INTERVAL)) {
+                try {
+                    if (member.status().leaderId() == member.id()
+                            || member.status().leaderId() == 0) {
+                        shrinkTo(api.replicas());
+                    }
+                    if (round % ROUNDS_PER_RECORD == 0) {
+                        record.confirm(member.clusterId()).ifPresent(LOG::error);
+                    }
+                    round++;
+                } catch (IOException | ExecutionException e) {
+                    report(e);
+                }
+            }
+        } catch (InterruptedException e) {
+            // The member stops.
+        }
+    }
+
+    private void shrinkTo(int replicas) throws ExecutionException, InterruptedException {
+        List<MemberInfo> surplus = surplus(replicas);
+        if (surplus.isEmpty()) {
+            notice = "";
+            return;
+        }
+        if (member.status().leaderId() == 0) {
+            report("removing members needs a quorum; if no leader appears, scale back to "
+                    + (surplus.stream().mapToInt(pod::ordinalOf).max().orElseThrow() + 1) + " replicas");
+            return;
+        }
+        Optional<MemberInfo> successor = member.members().stream()
+                .filter(other -> !surplus.contains(other)
+                        && member.voters().contains(other.id())
+                        && member.isConnected(other.id()))
+                .findFirst();
+        if (pod.ordinal() >= replicas) {
+            if (successor.isPresent()) {
+                var _ = member.handOver(successor.get().id()).get();
+            }
+            return;
+        }
+        // Removing an unreachable member costs no vote.
+        MemberInfo next = Collections.min(
+                surplus,
+                Comparator.comparing((MemberInfo each) -> member.isConnected(each.id()))
+                        .thenComparing(each -> -pod.ordinalOf(each)));
+        if (member.leave(next.id()).get() instanceof MembershipOutcome(MemberVerdict verdict, long _)
+                && verdict == MemberVerdict.DONE) {
+            LOG.info("removed {}, because the StatefulSet has {} replicas", pod.nameOf(pod.ordinalOf(next)), replicas);
+        }
+    }
+
+    private List<MemberInfo> surplus(int replicas) {
+        return member.members().stream()
+                .filter(each -> replicas > 0 && pod.ordinalOf(each) >= replicas)
+                .toList();
+    }
+
+    private void report(Exception failure) {
+        report("cannot follow the StatefulSet at " + pod.api() + ": " + Reason.of(failure));
+    }
+
+    private void report(String text) {
+        if (!text.equals(notice)) {
+            notice = text;
+            LOG.warn("{}", text);
+        }
+    }
+}

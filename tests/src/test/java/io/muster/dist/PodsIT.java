@@ -1,0 +1,159 @@
+package io.muster.dist;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.bench.Directories;
+import io.muster.bench.Image;
+import io.muster.bench.V2Client;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
+import io.muster.testing.ServerProcess;
+import io.muster.testing.TestJvm;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `--join kubernetes`, with processes in place of pods.
+class PodsIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    @TempDir
+    private Path directory;
+
+    private final int port = Ports.free(2);
+    private final List<ServerProcess> started = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        started.forEach(ServerProcess::kill);
+    }
+
+    @Test
+    void podsFollowTheReplicasAndFormOnlyOneCluster() throws Exception {
+        Files.write(
+                directory.resolve("hosts"),
+                IntStream.range(0, 3)
+                        .mapToObj(pod -> address(pod) + " db-" + pod + ".members")
+                        .toList());
+        try (StatefulSetApi api = new StatefulSetApi(directory)) {
+            awaitLine(start(api, 0), "a new cluster needs [db-1, db-2]");
+            start(api, 1);
+            start(api, 2);
+            awaitMembers(3);
+            Eventually.await("a write", () -> client(2).set("/key", "kept").ok());
+
+            // As in an upgrade that also scales down.
+            api.replicas = 1;
+            terminateAll();
+            start(api, 0);
+            awaitMembers(1);
+
+            api.replicas = 2;
+            awaitLine(start(api, 1), "its data is now in");
+            List<String> members = awaitMembers(2);
+            assertTrue(client(1).get("/v2/keys/key").body().contains("kept"));
+
+            api.replicas = 0;
+            terminateAll();
+            api.replicas = 2;
+            start(api, 0);
+            start(api, 1);
+            assertEquals(members, awaitMembers(2));
+
+            etcdctl("snapshot", "save", "keys.db", "--endpoints=" + client(0).base(), "--dial-timeout=60s");
+            terminateAll();
+            api.replicas = 1;
+            Directories.delete(directory.resolve("db-0"));
+            awaitLine(start(api, 0), "shows that a cluster exists");
+
+            // Neither a restored nor an old volume may put a second cluster behind the service.
+            terminateAll();
+            api.replicas = 2;
+            etcdctl(
+                    "snapshot",
+                    "restore",
+                    "keys.db",
+                    "--data-dir=db-0",
+                    "--name=db-0",
+                    "--initial-advertise-peer-urls=" + peerUrl("db-0"),
+                    "--initial-cluster=db-0=" + peerUrl("db-0"));
+            awaitLine(start(api, 0), "the restored cluster needs [db-1]");
+            api.replicas = 1;
+            awaitMembers(1);
+            api.replicas = 2;
+            awaitLine(start(api, 1), "this pod's volume has the cluster");
+        }
+    }
+
+    private void terminateAll() {
+        started.forEach(ServerProcess::terminate);
+        started.forEach(pod -> pod.exitCode(PATIENCE));
+    }
+
+    private List<String> awaitMembers(int count) {
+        for (int pod = 0; pod < count; pod++) {
+            V2Client member = client(pod);
+            Eventually.await("pod " + pod, PATIENCE, member::healthy);
+        }
+        return Eventually.await(
+                "the members",
+                PATIENCE,
+                () -> client(0).get("/v2/members").json().findValuesAsText("id"),
+                ids -> ids.size() == count);
+    }
+
+    private static void awaitLine(ServerProcess pod, String text) {
+        Eventually.await(text, PATIENCE, pod::output, log -> log.contains(text));
+    }
+
+    private ServerProcess start(StatefulSetApi api, int pod) {
+        String name = "db-" + pod;
+        Map<String, String> variables = new HashMap<>(api.variables());
+        variables.put("MUSTER_JAVA_OPTS", TestJvm.FAST_START + " -Djdk.net.hosts.file=" + directory.resolve("hosts"));
+        started.add(ServerProcess.start(
+                name + "." + started.size(),
+                directory,
+                variables,
+                List.of(
+                        Image.current().program("etcd").toString(),
+                        "--join=kubernetes",
+                        "--name=" + name,
+                        "--data-dir=" + directory.resolve(name),
+                        "--listen-client-urls=" + client(pod).base(),
+                        "--advertise-client-urls=" + client(pod).base(),
+                        "--listen-peer-urls=http://" + address(pod) + ":" + (port + 1),
+                        "--initial-advertise-peer-urls=" + peerUrl(name))));
+        return started.getLast();
+    }
+
+    private void etcdctl(String... words) {
+        Command result = Command.run(
+                directory,
+                Map.of("ETCDCTL_API", "3"),
+                Stream.concat(Stream.of(Image.current().program("etcdctl").toString()), Stream.of(words))
+                        .toList());
+        assertEquals(0, result.exitCode(), result.errors());
+    }
+
+    private String peerUrl(String name) {
+        return "http://" + name + ".members:" + (port + 1);
+    }
+
+    private V2Client client(int pod) {
+        return new V2Client("http://" + address(pod) + ":" + port);
+    }
+
+    private static String address(int pod) {
+        return "127.0.0." + (pod + 1);
+    }
+}

@@ -1,0 +1,80 @@
+package io.muster.dist;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.muster.bench.Certificate;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/// The two objects of the Kubernetes API that a member uses. `./muster kubernetes` tests against the real one.
+final class StatefulSetApi implements AutoCloseable {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    volatile int replicas = 3;
+
+    private final Path account;
+    private final HttpsServer server =
+            HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final ObjectNode data = JSON.createObjectNode();
+    private int version;
+
+    StatefulSetApi(Path account) throws IOException, UnusableTls {
+        this.account = account;
+        Certificate.make(account);
+        Files.copy(account.resolve("cert.pem"), account.resolve("ca.crt"));
+        Files.writeString(account.resolve("namespace"), "store");
+        Files.writeString(account.resolve("token"), "any");
+        server.setHttpsConfigurator(new HttpsConfigurator(
+                new TlsFiles(account.resolve("cert.pem"), account.resolve("key.pem"), account.resolve("ca.crt"))
+                        .context()));
+        server.createContext(
+                "/apis/apps/v1/namespaces/store/statefulsets/db/scale",
+                exchange -> respond(exchange, 200, Map.of("spec", Map.of("replicas", replicas))));
+        server.createContext("/api/v1/namespaces/store/configmaps/db", this::configMap);
+        server.start();
+    }
+
+    Map<String, String> variables() {
+        return Map.of(
+                "KUBERNETES_SERVICE_HOST",
+                "127.0.0.1",
+                "KUBERNETES_SERVICE_PORT",
+                String.valueOf(server.getAddress().getPort()),
+                "MUSTER_SERVICE_ACCOUNT_DIR",
+                account.toString());
+    }
+
+    private void configMap(HttpExchange exchange) throws IOException {
+        if (exchange.getRequestMethod().equals("PATCH")) {
+            JsonNode patch = JSON.readTree(exchange.getRequestBody());
+            if (patch.at("/metadata/resourceVersion").asInt() != version) {
+                respond(exchange, 409, Map.of());
+                return;
+            }
+            version++;
+            data.setAll((ObjectNode) patch.path("data"));
+            data.removeNulls();
+        }
+        respond(exchange, 200, Map.of("metadata", Map.of("resourceVersion", String.valueOf(version)), "data", data));
+    }
+
+    private static void respond(HttpExchange exchange, int status, Map<String, ?> body) throws IOException {
+        exchange.sendResponseHeaders(status, 0);
+        JSON.writeValue(exchange.getResponseBody(), body);
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+}
