@@ -47,6 +47,7 @@ from_conda_forge() {
     ln -sf "/opt/muster-test-tools/$2/bin/$1" /usr/local/bin/
 }
 from_conda_forge weed seaweedfs
+from_conda_forge helm kubernetes-helm
 
 wait $root_file_systems
 echo "ready for ./muster test --all"

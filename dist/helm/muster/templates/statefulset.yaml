@@ -1,0 +1,130 @@
+{{- $name := include "muster.name" . }}
+{{- $scheme := include "muster.scheme" . }}
+{{- $selector := include "muster.selector" . | fromYaml }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  {{- include "muster.metadata" . | nindent 2 }}
+spec:
+  serviceName: {{ $name }}-members
+  replicas: {{ .Values.replicas }}
+  # After a stop of all pods, none is ready without a second one.
+  podManagementPolicy: Parallel
+  minReadySeconds: 5
+  selector:
+    matchLabels: {{ toJson $selector }}
+  template:
+    metadata:
+      labels: {{ merge (dict) $selector (.Values.podLabels | default dict) | toJson }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
+    spec:
+      serviceAccountName: {{ $name }}
+      # A service named etcd would set ETCD_* variables.
+      enableServiceLinks: false
+      # In a scale-down, pods wait until the surplus members are removed.
+      terminationGracePeriodSeconds: {{ if .Values.maintenance }}1{{ else }}120{{ end }}
+      securityContext: {{ toJson .Values.podSecurityContext }}
+      {{- range $key := list "imagePullSecrets" "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName" }}
+      {{- with index $.Values $key }}
+      {{ $key }}: {{ toJson . }}
+      {{- end }}
+      {{- end }}
+      affinity:
+        podAntiAffinity:
+          {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $selector) }}
+          {{- if eq .Values.antiAffinity "required" }}
+          requiredDuringSchedulingIgnoredDuringExecution: [{{ toJson $term }}]
+          {{- else }}
+          preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, podAffinityTerm: {{ toJson $term }}}]
+          {{- end }}
+      containers:
+        - name: etcd
+          image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- if .Values.maintenance }}
+          command: [sleep, infinity]
+          {{- else }}
+          command: [/opt/muster/bin/etcd]
+          {{- with .Values.extraArgs }}
+          args: {{ toJson . }}
+          {{- end }}
+          # A pod without data opens the port only once it has joined, and a restart would not help it.
+          startupProbe: {httpGet: {path: /livez, port: metrics}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 1800}
+          livenessProbe: {httpGet: {path: /livez, port: metrics}, timeoutSeconds: 15, failureThreshold: 6}
+          readinessProbe: {httpGet: {path: /readyz, port: metrics}, periodSeconds: 3, timeoutSeconds: 5}
+          {{- end }}
+          env:
+            - {name: ETCD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: ETCD_JOIN, value: kubernetes}
+            - {name: ETCD_COMPAT, value: {{ quote .Values.compat }}}
+            - {name: ETCD_DATA_DIR, value: /var/lib/etcd/data}
+            - {name: ETCD_LISTEN_CLIENT_URLS, value: "{{ $scheme }}://0.0.0.0:2379"}
+            - {name: ETCD_LISTEN_PEER_URLS, value: "{{ $scheme }}://0.0.0.0:2380"}
+            - {name: ETCD_LISTEN_METRICS_URLS, value: "http://0.0.0.0:2381"}
+            - {name: ETCD_ADVERTISE_CLIENT_URLS, value: "{{ include "muster.podUrl" . }}:2379"}
+            - {name: ETCD_INITIAL_ADVERTISE_PEER_URLS, value: "{{ include "muster.podUrl" . }}:2380"}
+            - {name: MUSTER_JAVA_OPTS, value: {{ print "-XX:MaxRAMPercentage=50 " (.Values.javaOptions | default "") | trim | quote }}}
+            - {name: ETCDCTL_API, value: "3"}
+            {{- if .Values.tls.enabled }}
+            - {name: ETCD_CLUSTER_SECRET_FILE, value: /etc/muster/secret/cluster-secret}
+            - {name: ETCDCTL_CLUSTER_SECRET_FILE, value: /etc/muster/secret/cluster-secret}
+            {{- end }}
+            {{- with .Values.joinUserSecret }}
+            - {name: ETCD_JOIN_USER, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: join-user}}}
+            {{- end }}
+            {{- with .Values.backup.url }}
+            - {name: ETCD_BACKUP_URL, value: {{ quote . }}}
+            {{- end }}
+            {{- if .Values.backup.keySecret }}
+            - {name: ETCD_BACKUP_KEY_FILE, value: /etc/muster/backup/backup-key}
+            {{- end }}
+            {{- range .Values.extraEnv }}
+            - {{ toJson . }}
+            {{- end }}
+          {{- with .Values.backup.credentialsSecret }}
+          envFrom: [{secretRef: {name: {{ quote . }}}}]
+          {{- end }}
+          ports:
+            - {name: client, containerPort: 2379}
+            - {name: peer, containerPort: 2380}
+            - {name: metrics, containerPort: 2381}
+          resources: {{ toJson .Values.resources }}
+          securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/etcd}
+            - {name: tmp, mountPath: /tmp}
+            {{- if .Values.tls.enabled }}
+            - {name: secret, mountPath: /etc/muster/secret, readOnly: true}
+            {{- end }}
+            {{- if .Values.backup.keySecret }}
+            - {name: backup-key, mountPath: /etc/muster/backup, readOnly: true}
+            {{- end }}
+            {{- range .Values.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
+      volumes:
+        - {name: tmp, emptyDir: {}}
+        {{- if .Values.tls.enabled }}
+        - {name: secret, secret: {secretName: {{ .Values.tls.existingSecret | default $name | quote }}, defaultMode: 0440}}
+        {{- end }}
+        {{- with .Values.backup.keySecret }}
+        - {name: backup-key, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+        {{- end }}
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.persistence.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.persistence.size }}}

@@ -1,0 +1,77 @@
+# There is no public image. Build one with ./muster container, and push it to your registry.
+image:
+  repository: muster
+  tag: latest
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# The number of members. 0 stops all of them and removes none.
+replicas: 3
+
+# The version of etcd that the cluster reports and behaves as.
+compat: "3.5"
+
+tls:
+  # false serves plain HTTP, open to every pod. It cannot be changed later.
+  enabled: true
+  # A Secret whose key cluster-secret has the output of etcdctl secret new. By default, the chart generates one.
+  existingSecret: ""
+
+# Only for plain HTTP with authentication: a Secret whose key join-user has root:PASSWORD.
+joinUserSecret: ""
+
+persistence:
+  size: 8Gi
+  # Empty for the default class.
+  storageClass: ""
+
+# The heap is half of the memory limit.
+resources:
+  requests: {cpu: 100m, memory: 1Gi}
+  limits: {memory: 1Gi}
+javaOptions: ""
+
+# required keeps a pod pending rather than put two members on one node.
+antiAffinity: preferred
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+priorityClassName: ""
+podAnnotations: {}
+podLabels: {}
+serviceAccountAnnotations: {}
+# On OpenShift, set the three IDs to null.
+podSecurityContext:
+  runAsUser: 10000
+  runAsGroup: 10000
+  fsGroup: 10000
+  fsGroupChangePolicy: OnRootMismatch
+  runAsNonRoot: true
+  seccompProfile: {type: RuntimeDefault}
+clusterDomain: cluster.local
+
+# Further flags of etcd, such as --auto-compaction-retention=1h.
+extraArgs: []
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+backup:
+  # s3://BUCKET/PREFIX, or a directory of extraVolumeMounts.
+  url: ""
+  # A Secret with variables such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  credentialsSecret: ""
+  # A Secret whose key backup-key encrypts the backup.
+  keySecret: ""
+
+monitoring:
+  # For the Prometheus Operator. The alerts need the ServiceMonitor.
+  serviceMonitor: false
+  alerts: false
+  # A ConfigMap for Grafana's dashboard sidecar.
+  dashboard: false
+  # The labels by which your Prometheus selects these objects.
+  labels: {}
+
+# Runs the pods without their members, so that you can recover or restore a volume with kubectl exec.
+maintenance: false

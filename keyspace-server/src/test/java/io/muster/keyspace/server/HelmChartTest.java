@@ -1,0 +1,197 @@
+package io.muster.keyspace.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.muster.common.etcd.ClusterSecret;
+import io.muster.host.process.StartFailure;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.pod.ScaleDown;
+import io.muster.testing.Prerequisites;
+import io.muster.testing.ServerProcess;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The rendered manifests. `./muster kubernetes` runs them.
+@Tag("integration")
+class HelmChartTest {
+    private static final String CHART =
+            Path.of("../dist/helm/muster").toAbsolutePath().toString();
+    private static final String MONITORING =
+            "monitoring.serviceMonitor=true,monitoring.alerts=true,monitoring.dashboard=true";
+    private static final YAMLMapper YAML = new YAMLMapper();
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void requireHelm() {
+        Prerequisites.program("helm");
+    }
+
+    @Test
+    void passesLint() {
+        run(0, "helm", "lint", "--strict", CHART, "--set", MONITORING);
+    }
+
+    @Test
+    void theDefaultIsAClosedClusterWithoutPrivileges() throws Exception {
+        Map<String, JsonNode> objects = render("replicas=3");
+        JsonNode template = object(objects, "StatefulSet/db-muster").at("/spec/template");
+        ServerConfig config = config(objects);
+        assertTrue(config.tls().secret().isPresent());
+        assertEquals(
+                "https://db-muster-2.db-muster-members.store.svc.cluster.local:2380",
+                config.pod().orElseThrow().peerUrlOf(2));
+        assertTrue(CertifiedHosts.of(config)
+                .containsAll(List.of("db-muster", "db-muster.store.svc", "db-muster.store.svc.cluster.local")));
+        assertTrue(template.at("/spec/securityContext/runAsNonRoot").asBoolean());
+        assertTrue(template.at("/spec/containers/0/securityContext/readOnlyRootFilesystem")
+                .asBoolean());
+        assertTrue(
+                template.at("/spec/terminationGracePeriodSeconds").asInt() > ScaleDown.STOP_DELAY_MAX.toSeconds() + 10);
+        for (JsonNode selector : List.of(
+                object(objects, "Service/db-muster").at("/spec/selector"),
+                object(objects, "Service/db-muster-members").at("/spec/selector"),
+                object(objects, "PodDisruptionBudget/db-muster").at("/spec/selector/matchLabels"),
+                template.at("/spec/affinity").findPath("matchLabels"))) {
+            assertEquals(template.at("/metadata/labels"), selector);
+        }
+        assertEquals(
+                template,
+                object(render("replicas=5"), "StatefulSet/db-muster").at("/spec/template"),
+                "scaling must restart no pod");
+    }
+
+    @Test
+    void generatedSecretsAreValidAndDiffer() throws IOException {
+        Set<ClusterSecret> secrets = new HashSet<>();
+        for (int i = 0; i < 5; i++) {
+            byte[] text = object(render("replicas=3"), "Secret/db-muster")
+                    .at("/data/cluster-secret")
+                    .binaryValue();
+            assertTrue(secrets.add(ClusterSecret.parse(new String(text, StandardCharsets.UTF_8))));
+        }
+    }
+
+    @Test
+    void plainHttpIsOneValue() throws Exception {
+        Map<String, JsonNode> objects = render("tls.enabled=false");
+        assertEquals(
+                List.of("http://db-muster-1.db-muster-members.store.svc.cluster.local:2379"),
+                config(objects).clientUrls());
+        assertFalse(objects.containsKey("Secret/db-muster"));
+    }
+
+    @Test
+    void existingSecretsReachThePod() throws IOException {
+        Map<String, JsonNode> objects =
+                render("tls.existingSecret=own,backup.url=s3://b/p,backup.keySecret=key,backup.credentialsSecret=aws");
+        JsonNode set = object(objects, "StatefulSet/db-muster");
+        assertFalse(objects.containsKey("Secret/db-muster"));
+        assertEquals(List.of("own", "key"), set.findValuesAsText("secretName"));
+        assertEquals("aws", set.findPath("secretRef").path("name").asText());
+        assertEquals("s3://b/p", variables(objects).get("ETCD_BACKUP_URL"));
+        assertEquals("/etc/muster/backup/backup-key", variables(objects).get("ETCD_BACKUP_KEY_FILE"));
+    }
+
+    @Test
+    void theAlertsAreValidAndLimitedToTheRelease() throws IOException {
+        Map<String, JsonNode> objects = render(MONITORING);
+        JsonNode rules = object(objects, "PrometheusRule/db-muster").path("spec");
+        String job = object(objects, "ServiceMonitor/db-muster")
+                .findPath("replacement")
+                .asText();
+        assertTrue(rules.findValuesAsText("expr").contains("etcd_server_has_leader{job=\"" + job + "\"} == 0"));
+        rules.findValuesAsText("expr").forEach(expression -> assertTrue(expression.contains(job), expression));
+        YAML.writeValue(directory.resolve("rules.yaml").toFile(), rules);
+        run(
+                0,
+                Prerequisites.program("promtool", "prometheus").toString(),
+                "check",
+                "rules",
+                directory.resolve("rules.yaml").toString());
+        assertEquals(
+                Files.readString(Path.of("../docs/monitoring/dashboard.json")),
+                object(objects, "ConfigMap/db-muster-dashboard")
+                        .at("/data/muster.json")
+                        .asText());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "replicaCount=3, replicaCount",
+        "replicas=-1, replicas",
+        "tls.enabled=no, enabled",
+        "tls.enabled=null, enabled",
+        "backup.keySecret=key, backup.url",
+        "'tls.enabled=false,tls.existingSecret=own', contradicts",
+        "monitoring.alerts=true, serviceMonitor"
+    })
+    void refusesWrongValues(String values, String cause) {
+        String output = run(1, "helm", "template", CHART, "--set", values);
+        assertTrue(output.contains(cause), output);
+    }
+
+    private Map<String, JsonNode> render(String values) throws IOException {
+        String output = run(0, "helm", "template", "db", CHART, "--namespace=store", "--set", values);
+        try (MappingIterator<JsonNode> documents =
+                YAML.readerFor(JsonNode.class).readValues(output.substring(output.indexOf("---\n")))) {
+            return documents.readAll().stream()
+                    .collect(Collectors.toMap(
+                            each -> each.path("kind").asText() + "/"
+                                    + each.at("/metadata/name").asText(),
+                            each -> each));
+        }
+    }
+
+    private static JsonNode object(Map<String, JsonNode> objects, String name) {
+        return Objects.requireNonNull(objects.get(name), name);
+    }
+
+    private static ServerConfig config(Map<String, JsonNode> objects) throws StartFailure {
+        return ServerConfig.parse(List.of(), variables(objects));
+    }
+
+    private static Map<String, String> variables(Map<String, JsonNode> objects) {
+        Map<String, String> variables = new HashMap<>();
+        for (JsonNode variable : object(objects, "StatefulSet/db-muster").findPath("env")) {
+            String value = variable.has("valueFrom")
+                    ? "db-muster-1"
+                    : variable.path("value").asText();
+            variables.put(
+                    variable.path("name").asText(),
+                    value.replace("$(ETCD_NAME)", variables.getOrDefault("ETCD_NAME", "")));
+        }
+        return variables;
+    }
+
+    private String run(int exitCode, String... command) {
+        try (ServerProcess process =
+                ServerProcess.start("run-" + UUID.randomUUID(), directory, Map.of(), List.of(command))) {
+            assertEquals(exitCode, process.exitCode(Duration.ofMinutes(2)), process::output);
+            return process.output();
+        }
+    }
+}
