@@ -1,0 +1,147 @@
+# Installs the chart on the Kubernetes of node.sh, and takes it through each event that must need no manual step. etcd's
+# own etcdctl writes through the service all the time. After each event, every member must have every acknowledged write.
+set -euo pipefail
+. "${0%/*}/await.sh"
+cd "$(mktemp -d)"
+chart=/src/dist/helm/muster
+domain=default.svc.cluster.local
+export ETCDCTL_API=3 ETCDCTL_CACERT=ca.crt ETCDCTL_CERT=tls.crt ETCDCTL_KEY=tls.key ETCDCTL_DIAL_TIMEOUT=10s LC_ALL=C
+passed=0
+trap 'kill $(jobs -p) 2>/dev/null || true; cp -r /var/log/pods /logs/; kubectl describe pods >/logs/pods.txt' EXIT
+trap 'echo "FAILED at line $LINENO: $BASH_COMMAND" >&2' ERR
+set -E
+
+quietly() { "$@" >>/logs/commands.log 2>&1; }
+upgrade() { quietly helm upgrade muster $chart --reuse-values "$@"; }
+at() { etcdctl --endpoints "https://muster-$1.muster-members.$domain:2379" "${@:2}"; }
+members() { at 0 member list | cut -d, -f1-3 | sort; }
+field() { kubectl get "$1" -o "jsonpath=$2"; }
+has_logged() { grep -q "$2" <(kubectl logs "$1"); }
+has_written() { (($(wc -l <acknowledged) > $1)); }
+has_members() { [ "$(members | cut -d, -f2 | uniq -c | xargs)" = "$1 started" ]; }
+has_no_pods() { [ -z "$(kubectl get pods -o name)" ]; }
+
+write() {
+    for ((key = 0; ; key++)); do
+        if etcdctl --endpoints https://muster.$domain:2379 put "key$key" value &>/dev/null; then echo "key$key" >>acknowledged; fi
+        sleep 0.3
+    done
+}
+
+has_settled() {
+    [ "$(field statefulset/muster '{.status.replicas} {.status.readyReplicas} {.status.updatedReplicas}')" = "$1 $1 $1" ] &&
+        kubectl rollout status statefulset/muster --timeout=1s && has_members "$1"
+}
+
+read_keys() { at "$1" get --prefix --keys-only key | sort >found; }
+
+# $1: the number of members, $2: the event
+check() {
+    await has_settled "$1"
+    await has_written "$(wc -l <acknowledged)"
+    sort acknowledged >expected
+    for ((pod = 0; pod < $1; pod++)); do
+        await read_keys $pod
+        [ -z "$(comm -23 expected found)" ]
+    done
+    passed=$((passed + 1))
+    printf '%4d s  %s: %d members have all %d acknowledged writes\n' $SECONDS "$2" "$1" "$(wc -l <expected)"
+}
+
+lose_volumes() {
+    quietly kubectl delete pvc --wait=false "${@/#/data-}"
+    quietly kubectl delete pod "$@"
+}
+
+set_maintenance() {
+    upgrade --set "maintenance=$1"
+    quietly kubectl delete pods -l app.kubernetes.io/instance=muster
+}
+
+quietly kubectl label namespace default pod-security.kubernetes.io/enforce=restricted
+quietly kubectl create -f - <<<'{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "backup"},
+    "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}'
+cat >values.yaml <<END
+javaOptions: -XX:TieredStopAtLevel=1
+backup: {url: /backup}
+extraVolumes: [{name: backup, persistentVolumeClaim: {claimName: backup}}]
+extraVolumeMounts: [{name: backup, mountPath: /backup}]
+END
+quietly helm install muster $chart --values values.yaml
+quietly timeout 600 bash -ec "$(helm get notes muster | grep '^  ')"
+for file in ca.crt tls.crt tls.key; do field secret/app-etcd "{.data.${file/./\\.}}" | base64 -d >$file; done
+touch acknowledged
+write &
+check 3 "installation, with the commands of the notes"
+[ "$(curl -s --cacert ca.crt -o /dev/null -w '%{http_code}' https://muster.$domain:2379/version || true)" = 000 ]
+
+original=$(members)
+address=$(field pod/muster-0 '{.status.podIP}')
+quietly kubectl delete pod muster-0
+check 3 "a pod with a new IP address"
+[ "$(field pod/muster-0 '{.status.podIP}')" != "$address" ]
+
+upgrade --set image.tag=next
+check 3 "a rolling upgrade"
+
+quietly kubectl scale statefulset/muster --replicas=0
+await has_no_pods
+quietly kubectl scale statefulset/muster --replicas=3
+check 3 "a stop of all pods"
+
+pkill -KILL --uid 10000 --full '^etcd '
+check 3 "a crash of all members"
+[ "$(members)" = "$original" ]
+
+lose_volumes muster-0
+check 3 "a lost volume"
+[ "$(comm -12 <(members) - <<<"$original" | wc -l)" = 2 ]
+
+upgrade --force-conflicts --set replicas=5
+check 5 "3 to 5 replicas"
+
+upgrade --set replicas=1,image.tag=latest
+check 1 "5 to 1 replica, together with an upgrade"
+
+upgrade --set replicas=3
+check 3 "1 to 3 replicas, on the volumes of removed members"
+kubectl exec muster-2 -- sh -c 'test -d /var/lib/etcd/data/removed/member'
+
+# As on a failed node, the member does not learn of its removal.
+pid=$(for each in $(pgrep --uid 10000 --exact etcd); do ! grep -qz '^ETCD_NAME=muster-2$' "/proc/$each/environ" || echo "$each"; done)
+kill -STOP "$pid"
+upgrade --set replicas=2
+await has_members 2
+kill -KILL "$pid"
+check 2 "3 to 2 replicas, while the third hangs"
+upgrade --set replicas=3
+check 3 "its return"
+
+lose_volumes muster-0 muster-1
+await has_logged muster-0 'waiting to join: .*https://muster-2'
+await has_logged muster-1 'waiting to join: .*https://muster-2'
+# The survivor may lack the writes that only the other two had acknowledged.
+at 2 get --consistency=s --prefix --keys-only key | sort >found
+(($(sort acknowledged | comm -23 - found | wc -l) <= 1))
+sort acknowledged | comm -12 - found >kept
+mv kept acknowledged
+set_maintenance true
+await kubectl exec muster-2 -- etcdctl recover --data-dir /var/lib/etcd/data --yes
+set_maintenance false
+check 3 "two lost volumes, and the manual's recovery"
+
+lose_volumes muster-0 muster-1 muster-2
+for pod in muster-{0,1,2}; do await has_logged "$pod" 'shows that a cluster exists'; done
+set_maintenance true
+await kubectl exec muster-0 -- sh -c 'etcdctl backup restore --backup-url "$ETCD_BACKUP_URL" --data-dir "$ETCD_DATA_DIR" \
+    --name "$ETCD_NAME" --initial-advertise-peer-urls "$ETCD_INITIAL_ADVERTISE_PEER_URLS" \
+    --initial-cluster "$ETCD_NAME=$ETCD_INITIAL_ADVERTISE_PEER_URLS"'
+set_maintenance false
+check 3 "three lost volumes, and a restore of the backup"
+
+quietly helm uninstall muster
+await has_no_pods
+quietly kubectl delete pvc data-muster-0
+quietly helm install muster $chart --values values.yaml
+check 3 "a new installation on two of the volumes"
+echo "$passed passed, 0 failed"
