@@ -48,14 +48,24 @@ check() {
     printf '%4d s  %s: %d members have all %d acknowledged writes\n' $SECONDS "$2" "$1" "$(wc -l <expected)"
 }
 
+has_none_of() { [ -z "$(field pods '{.items[*].metadata.uid}' | grep -F "$1")" ]; }
+
+# kubectl's own wait can hang when a pod of the same name follows at once.
+delete_pods() {
+    local old
+    old=$(kubectl get pods "$@" --no-headers -o custom-columns=:metadata.uid)
+    quietly kubectl delete pods --wait=false "$@"
+    await has_none_of "$old"
+}
+
 lose_volumes() {
     quietly kubectl delete pvc --wait=false "${@/#/data-}"
-    quietly kubectl delete pod "$@"
+    delete_pods "$@"
 }
 
 set_maintenance() {
     upgrade --set "maintenance=$1"
-    quietly kubectl delete pods -l app.kubernetes.io/instance=muster
+    delete_pods -l app.kubernetes.io/instance=muster
 }
 
 quietly kubectl label namespace default pod-security.kubernetes.io/enforce=restricted
@@ -77,7 +87,7 @@ check 3 "installation, with the commands of the notes"
 
 original=$(members)
 address=$(field pod/muster-0 '{.status.podIP}')
-quietly kubectl delete pod muster-0
+delete_pods muster-0
 check 3 "a pod with a new IP address"
 [ "$(field pod/muster-0 '{.status.podIP}')" != "$address" ]
 
