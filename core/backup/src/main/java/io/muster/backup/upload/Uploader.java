@@ -125,7 +125,7 @@ final class Uploader {
             return Optional.of("the log no longer has the changes after " + head.time());
         }
         // Members that are started from copies of their disks keep the history ID, but reuse indexes.
-        return member.status().index() < head.index() || contradicts(head, own)
+        return Math.max(own.index(), member.status().index()) < head.index() || contradicts(head, own)
                 ? Optional.of("the cluster has gone back to an earlier state")
                 : Optional.empty();
     }
