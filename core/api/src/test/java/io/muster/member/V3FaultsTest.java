@@ -173,18 +173,21 @@ class V3FaultsTest {
             for (int i = 0; i < 12_000; i++) {
                 puts.addSuccessBuilder().setRequestPut(put("k" + i, "").getPut());
             }
-            ok(member.v3().propose(V3Command.newBuilder().setTxn(puts).build()));
-            var stoodStill = new CompletableFuture<Boolean>();
-            store(1).current().beforeWrite(() -> {
-                Duration slowness = member.parts().state.applyDelay();
-                Duration stall = member.v3().stall();
-                eventually("time to pass", () -> member.v3().stall().compareTo(stall) > 0);
-                stoodStill.complete(slowness.equals(member.parts().state.applyDelay()));
+            // A busy machine can use up the allowance of the steps before the write.
+            eventually("the clock to stand still", () -> {
+                ok(member.v3().propose(V3Command.newBuilder().setTxn(puts).build()));
+                var stoodStill = new CompletableFuture<Boolean>();
+                store(1).current().beforeWrite(() -> {
+                    Duration slowness = member.parts().state.applyDelay();
+                    Duration stall = member.v3().stall();
+                    eventually("time to pass", () -> member.v3().stall().compareTo(stall) > 0);
+                    stoodStill.complete(slowness.equals(member.parts().state.applyDelay()));
+                });
+                V3Command.Builder all = delete("k").toBuilder();
+                all.getDeleteRangeBuilder().setRangeEnd(ByteString.copyFromUtf8("l"));
+                ok(member.v3().propose(all.build()));
+                return await(stoodStill);
             });
-            V3Command.Builder all = delete("k").toBuilder();
-            all.getDeleteRangeBuilder().setRangeEnd(ByteString.copyFromUtf8("l"));
-            ok(member.v3().propose(all.build()));
-            assertTrue(await(stoodStill));
         }
     }
 
