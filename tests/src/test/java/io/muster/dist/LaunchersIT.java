@@ -238,7 +238,7 @@ class LaunchersIT {
         assertEquals(
                 List.of(),
                 Files.readAllLines(classes).stream()
-                        .filter(V3_CLASS.asPredicate())
+                        .filter(V3_CLASS.asPredicate().or(line -> line.contains("/lib/backup/")))
                         .toList());
     }
 
