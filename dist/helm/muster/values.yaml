@@ -20,6 +20,7 @@ tls:
 # Only for plain HTTP with authentication: a Secret whose key join-user has root:PASSWORD.
 joinUserSecret: ""
 
+# Kubernetes refuses changes of these values; the manual says how to grow the volumes.
 persistence:
   size: 8Gi
   # Empty for the default class.

@@ -14,5 +14,5 @@
 {{- $url := include "muster.podUrl" . }}
 {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace $name | dig "metadata" "annotations" "pod-url" $url }}
 {{- if ne $installed $url }}
-{{- fail (printf "the members know each other as %s, so tls.enabled and clusterDomain cannot change; restore a snapshot into a new release instead" $installed) }}
+{{- fail (printf "the members know each other as %s, so tls.enabled and clusterDomain cannot change; restore a snapshot into a new release instead" (replace "$(ETCD_NAME)" "POD" $installed)) }}
 {{- end }}

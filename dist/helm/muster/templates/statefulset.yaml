@@ -44,6 +44,8 @@ spec:
         - name: etcd
           image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
+          # Read-only, so that a restore without --data-dir fails instead of going unused.
+          workingDir: /
           {{- if .Values.maintenance }}
           command: [sleep, infinity]
           {{- else }}

@@ -55,6 +55,11 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
 
     /// Records a restored cluster in place of the former one, or returns why it must wait.
     Optional<String> adopt(MemberIdentity restored) throws IOException, InterruptedException {
+        if (restored.members().stream()
+                .noneMatch(member -> member.id() == restored.memberId() && pod.ordinalOf(member) == pod.ordinal())) {
+            return Optional.of("this data was restored for another peer URL; restore it again with --replace and "
+                    + pod.peerUrl());
+        }
         KubernetesApi.Entries entries = api.read();
         List<String> others = new ArrayList<>(withData(entries, api.replicas()));
         restored.members().forEach(member -> others.remove(member.name()));
