@@ -127,6 +127,13 @@ check 2 "3 to 2 replicas, while the third hangs"
 upgrade --set replicas=3
 check 3 "its return"
 
+quietly kubectl delete pvc --wait=false data-muster-0
+upgrade --set replicas=1
+delete_pods muster-0
+check 1 "3 to 1 replica, while that one loses its volume"
+upgrade --set replicas=3
+check 3 "1 to 3 replicas again"
+
 lose_volumes muster-0 muster-1
 await has_logged muster-0 'waiting to join: .*https://muster-2'
 await has_logged muster-1 'waiting to join: .*https://muster-2'
@@ -141,13 +148,16 @@ set_maintenance false
 check 3 "two lost volumes, and the manual's recovery"
 
 lose_volumes muster-0 muster-1 muster-2
+quietly kubectl delete configmap muster
+upgrade
+delete_pods muster-0 muster-1 muster-2
 for pod in muster-{0,1,2}; do await has_logged "$pod" 'shows that a cluster exists'; done
 set_maintenance true
 await kubectl exec muster-0 -- sh -c 'etcdctl backup restore --backup-url "$ETCD_BACKUP_URL" --data-dir "$ETCD_DATA_DIR" \
     --name "$ETCD_NAME" --initial-advertise-peer-urls "$ETCD_INITIAL_ADVERTISE_PEER_URLS" \
     --initial-cluster "$ETCD_NAME=$ETCD_INITIAL_ADVERTISE_PEER_URLS"'
 set_maintenance false
-check 3 "three lost volumes, and a restore of the backup"
+check 3 "three lost volumes and a lost ConfigMap, and a restore of the backup"
 
 quietly helm uninstall muster
 await has_no_pods

@@ -7,6 +7,12 @@ metadata:
   {{- include "muster.metadata" . | nindent 2 }}
   annotations:
     pod-url: {{ include "muster.podUrl" . | quote }}
+    {{- /* In case the record was deleted, or this upgrade replaces it. */}}
+    {{- $record := lookup "v1" "ConfigMap" .Release.Namespace $name }}
+    {{- $lost := and (not $record) (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
+    {{- if or $lost (dig "data" "cluster" "" $record) (dig "metadata" "annotations" "had-cluster" "" $record) }}
+    had-cluster: "true"
+    {{- end }}
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -25,6 +31,10 @@ metadata:
 rules:
   - {apiGroups: [apps], resources: [statefulsets/scale], resourceNames: [{{ $name }}], verbs: [get]}
   - {apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}], verbs: [get, patch]}
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    resourceNames: [{{ range until 9 }}data-{{ $name }}-{{ . }}, {{ end }}]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

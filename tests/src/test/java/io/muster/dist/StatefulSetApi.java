@@ -16,7 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// The two objects of the Kubernetes API that a member uses. `./muster kubernetes` tests against the real one.
+/// The objects of the Kubernetes API that a member uses. `./muster kubernetes` tests against the real one.
 final class StatefulSetApi implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -41,6 +41,8 @@ final class StatefulSetApi implements AutoCloseable {
                 "/apis/apps/v1/namespaces/store/statefulsets/db/scale",
                 exchange -> respond(exchange, 200, Map.of("spec", Map.of("replicas", replicas))));
         server.createContext("/api/v1/namespaces/store/configmaps/db", this::configMap);
+        server.createContext(
+                "/api/v1/namespaces/store/persistentvolumeclaims/", exchange -> respond(exchange, 200, Map.of()));
         server.start();
     }
 

@@ -33,7 +33,8 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
         KubernetesApi.Entries entries = api.read();
         String recorded = entries.values().get(CLUSTER);
         List<String> others = withData(entries, replicas);
-        if (recorded == null && pod.ordinal() == 0 && others.isEmpty()) {
+        boolean isNew = recorded == null && !entries.hadCluster();
+        if (isNew && pod.ordinal() == 0 && others.isEmpty()) {
             FilePermissions.makeDirectory(dataDir);
             DurableFile.write(claim(), UUID.randomUUID().toString(), DurableFile.OWNER_ONLY);
             return record(entries, claimed().clusterId()) ? new Step.Bootstrap(claimed()) : next(replicas);
@@ -46,7 +47,7 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
             var _ = api.replace(entries, values);
         }
         return new Step.Wait(
-                recorded == null
+                isNew
                         ? "a new cluster needs " + (others.isEmpty() ? List.of(pod.nameOf(0)) : others)
                                 + " to start without data"
                         : "the ConfigMap " + pod.set()

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Reads the size of a StatefulSet, and reads and changes its ConfigMap. May be used from any thread.
+/// Reads the size and claims of a StatefulSet, and reads and changes its ConfigMap. May be used from any thread.
 final class KubernetesApi implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -30,7 +30,9 @@ final class KubernetesApi implements AutoCloseable {
     private final WebClient http;
 
     /// One version of the ConfigMap.
-    record Entries(String version, Map<String, String> values) {}
+    ///
+    /// @param hadCluster whether the chart has seen a cluster, even if the values are lost
+    record Entries(String version, boolean hadCluster, Map<String, String> values) {}
 
     /// The API has rejected the service account.
     static final class Refusal extends IOException {
@@ -64,10 +66,22 @@ final class KubernetesApi implements AutoCloseable {
                 .asInt();
     }
 
+    /// Whether a pod's volume is deleted once the pod has stopped.
+    boolean isLosingVolume(int ordinal) throws IOException, InterruptedException {
+        return send(
+                        "GET",
+                        "/api/v1/namespaces/NAMESPACE/persistentvolumeclaims/data-NAME-" + ordinal,
+                        "",
+                        HttpURLConnection.HTTP_NOT_FOUND)
+                .path("metadata")
+                .has("deletionTimestamp");
+    }
+
     Entries read() throws IOException, InterruptedException {
         JsonNode map = send("GET", CONFIG_MAP, "", HttpURLConnection.HTTP_OK);
         return new Entries(
                 map.at("/metadata/resourceVersion").asText(),
+                map.at("/metadata/annotations").has("had-cluster"),
                 map.path("data").propertyStream().collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue()
                         .asText())));
     }

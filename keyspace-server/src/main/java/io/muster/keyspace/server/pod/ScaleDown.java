@@ -31,6 +31,8 @@ public final class ScaleDown implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(500);
     // An uninstallation deletes the service account, but an API server that starts refuses it too.
     private static final int MAX_REFUSALS = 60;
+    // The chart's Role names this many.
+    private static final int CHECKED_CLAIMS = 9;
     private static final int ROUNDS_PER_RECORD = 30;
 
     private final PodSettings pod;
@@ -78,6 +80,9 @@ public final class ScaleDown implements AutoCloseable {
                                 && listed.containsAll(member.voters()))) {
                     return;
                 }
+                if (pod.ordinal() < replicas && api.isLosingVolume(pod.ordinal())) {
+                    return;
+                }
             } catch (KubernetesApi.Refusal e) {
                 refusals++;
             } catch (IOException e) {
@@ -114,7 +119,7 @@ public final class ScaleDown implements AutoCloseable {
         }
     }
 
-    private void shrinkTo(int replicas) throws ExecutionException, InterruptedException {
+    private void shrinkTo(int replicas) throws IOException, ExecutionException, InterruptedException {
         List<MemberInfo> surplus = surplus(replicas);
         if (surplus.isEmpty()) {
             notice = "";
@@ -124,6 +129,13 @@ public final class ScaleDown implements AutoCloseable {
             report("removing members needs a quorum; if no leader appears, scale back to "
                     + (surplus.stream().mapToInt(pod::ordinalOf).max().orElseThrow() + 1) + " replicas");
             return;
+        }
+        // That pod must first get the data again, from members that may be the only other copies.
+        for (int staying = 0; staying < Math.min(replicas, CHECKED_CLAIMS); staying++) {
+            if (api.isLosingVolume(staying)) {
+                report("removing no member while the volume of " + pod.nameOf(staying) + " is being deleted");
+                return;
+            }
         }
         Optional<MemberInfo> successor = member.members().stream()
                 .filter(other -> !surplus.contains(other)
