@@ -54,6 +54,10 @@ final class MemberEnvironment {
                 variable.setValue(root.resolve(variable.getValue()).toString());
             }
         }
+        String backup = variables.getOrDefault("ETCD_BACKUP_URL", "").replaceFirst("^file:(//)?/", "/");
+        if (backup.startsWith("/")) {
+            variables.put("ETCD_BACKUP_URL", root.resolve(backup).toString());
+        }
         return variables;
     }
 }

@@ -30,7 +30,7 @@ public final class FilePermissions {
     }
 
     /// Creates a directory for the users that may read its parent.
-    public static void makeDirectoryWithin(Path above, Path directory) throws IOException {
+    static void makeDirectoryWithin(Path above, Path directory) throws IOException {
         Files.createDirectories(directory, of(isOpenToGroup(above) ? "rwxr-x---" : OWNER));
     }
 

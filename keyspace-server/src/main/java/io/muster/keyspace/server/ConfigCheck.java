@@ -6,6 +6,7 @@ import io.muster.http.server.ClientSockets;
 import io.muster.http.server.ServerUrl;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.DiscoveryUrl;
+import io.muster.keyspace.server.config.BackupConfig;
 import io.muster.keyspace.server.config.DataLocation;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
@@ -71,6 +72,7 @@ final class ConfigCheck {
         faults.addAll(tls.faults());
         tls.warnings().forEach(this::warn);
         config.logging().warnings().forEach(this::warn);
+        attempt(() -> BackupConfig.load(config));
         attempt(() -> LogOutputs.check(config.logging().outputs()));
         listeners(config.addresses().listenClients(), "listen-client-urls");
         if (proxy) {

@@ -5,6 +5,7 @@ import io.muster.host.process.StartFailure;
 import io.muster.http.server.ClientSockets;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.server.bootstrap.StartRole;
+import io.muster.keyspace.server.config.BackupConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
 import io.muster.keyspace.server.pod.PodStart;
@@ -69,6 +70,8 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         Logger log = LoggerFactory.getLogger(RunningServer.class);
         config.logging().levels().apply();
         StartLog.greet(config, log);
+        // Fails before a migration or a join has changed anything.
+        var _ = BackupConfig.load(config);
         if (config.pod().isPresent()) {
             new PodStart(config).setAsideIfRemoved();
         }

@@ -16,6 +16,7 @@ import io.muster.http.server.ClientSockets;
 import io.muster.http.server.ServerUrl;
 import io.muster.http.tls.CertificateMeters;
 import io.muster.keyspace.access.Access;
+import io.muster.keyspace.server.config.BackupConfig;
 import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.pod.ScaleDown;
@@ -82,6 +83,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         meters.config().namingConvention(new EtcdMeterNames());
         String origin = origin(config);
+        Optional<BackupConfig.Loaded> wantedBackup = BackupConfig.load(config);
         // The peer port opens before the member exists.
         var v3Roots = new CompletableFuture<Supplier<Access>>();
         Member member = Member.startRepairable(
@@ -111,8 +113,8 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         V3Runtime v3 =
                 new V3Runtime(member, config.v3(), policy, launch.machine().scheduler(), meters);
         Optional<AddressPublisher> publisher = AddressPublisher.of(config, member, tls.toPeers());
-        Optional<BackupService.Running> backup = config.backup()
-                .map(given -> given.service().start(member, origin, given.settings(), OffsetClock.ofProcess(), meters));
+        Optional<BackupService.Running> backup = wantedBackup.map(
+                given -> given.service().start(member, origin, given.settings(), OffsetClock.ofProcess(), meters));
         var vitals = new VitalsSource(
                 config, member, tls, policy, () -> publisher.flatMap(AddressPublisher::warning), () -> backup.map(
                                 BackupService.Running::warnings)

@@ -24,6 +24,13 @@ class ConfigCheckTest {
     Path dir;
 
     @Test
+    void theBackupKeyIsReadByTheCheckAndNotWithTheFlags() throws Exception {
+        ConfigCheck check = check(place(), "--backup-url=" + dir, "--backup-key-file=" + dir.resolve("key"));
+
+        assertTrue(check.report().contains("error: cannot read the backup key " + dir.resolve("key")), check.report());
+    }
+
+    @Test
     void reportsDifferencesAndWritesNothing() throws Exception {
         ConfigCheck check = check(
                 place().secured(),

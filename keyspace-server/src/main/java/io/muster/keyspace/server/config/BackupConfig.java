@@ -4,6 +4,7 @@ import io.muster.common.etcd.BackupFlags;
 import io.muster.common.etcd.BackupUrl;
 import io.muster.common.etcd.Flag;
 import io.muster.common.os.Reason;
+import io.muster.host.process.StartFailure;
 import io.muster.member.backup.BackupKey;
 import io.muster.member.backup.BackupService;
 import io.muster.member.backup.BackupSettings;
@@ -21,9 +22,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A continuous backup that the flags ask for.
-public record BackupConfig(BackupService service, BackupSettings settings) {
+public record BackupConfig(
+        BackupUrl url, @Nullable Path keyFile, Duration maxLag, Duration retention, long minFreeBytes) {
+    private static @Nullable BackupService service;
+
+    /// Reads no files, which user-data may not have written yet.
     static Optional<BackupConfig> read(FlagValues values, long minFreeBytes, Consumer<String> faults) {
         boolean wanted = values.isGiven(BackupFlags.URL);
         boolean valid = true;
@@ -37,19 +43,30 @@ public record BackupConfig(BackupService service, BackupSettings settings) {
         if (!wanted || !valid) {
             return Optional.empty();
         }
-        try {
-            Path key = values.path(BackupFlags.KEY_FILE);
-            return Optional.of(new BackupConfig(
-                    load(),
-                    new BackupSettings(
-                            BackupUrl.parse(values.text(BackupFlags.URL)),
-                            key == null ? Optional.empty() : Optional.of(BackupKey.read(key)),
-                            duration(values, BackupFlags.MAX_LAG),
-                            duration(values, BackupFlags.RETENTION),
-                            minFreeBytes)));
-        } catch (IOException | URISyntaxException e) {
-            faults.accept(Reason.of(e));
+        return Optional.of(new BackupConfig(
+                BackupUrl.parse(values.text(BackupFlags.URL)),
+                values.path(BackupFlags.KEY_FILE),
+                duration(values, BackupFlags.MAX_LAG),
+                duration(values, BackupFlags.RETENTION),
+                minFreeBytes));
+    }
+
+    /// What starts a backup.
+    public record Loaded(BackupService service, BackupSettings settings) {}
+
+    /// Reads the key and finds the libraries, if the server has a backup.
+    public static Optional<Loaded> load(ServerConfig config) throws StartFailure {
+        BackupConfig given = config.backup().orElse(null);
+        if (given == null) {
             return Optional.empty();
+        }
+        try {
+            Optional<BackupKey> key =
+                    given.keyFile == null ? Optional.empty() : Optional.of(BackupKey.read(given.keyFile));
+            return Optional.of(new Loaded(
+                    service(), new BackupSettings(given.url, key, given.maxLag, given.retention, given.minFreeBytes)));
+        } catch (IOException | URISyntaxException e) {
+            throw new StartFailure(Reason.of(e), e);
         }
     }
 
@@ -61,7 +78,10 @@ public record BackupConfig(BackupService service, BackupSettings settings) {
     }
 
     // On the class path, these jars would be opened at the start of every member.
-    private static BackupService load() throws IOException, URISyntaxException {
+    private static synchronized BackupService service() throws IOException, URISyntaxException {
+        if (service != null) {
+            return service;
+        }
         URI own = BackupConfig.class
                 .getProtectionDomain()
                 .getCodeSource()
@@ -77,10 +97,11 @@ public record BackupConfig(BackupService service, BackupSettings settings) {
             }
         }
         var loader = new URLClassLoader(jars.toArray(URL[]::new), BackupConfig.class.getClassLoader());
-        return ServiceLoader.load(BackupService.class, loader)
+        service = ServiceLoader.load(BackupService.class, loader)
                 .findFirst()
                 .orElseThrow(
                         () -> new IOException(
                                 "--backup-url needs the distribution's lib/backup, which the embedded library lacks; run etcd from the distribution"));
+        return service;
     }
 }
