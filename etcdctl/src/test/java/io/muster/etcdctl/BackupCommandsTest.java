@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.keyspace.server.RunningServer;
+import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.storage.Directories;
 import io.muster.testing.Eventually;
 import io.muster.testing.OldData;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -47,20 +50,21 @@ class BackupCommandsTest {
     @Test
     void recoversADeletedPrefixByTime() throws Exception {
         Instant before;
-        try (LiveMember member = member("live")) {
+        try (Server member = member("live")) {
             member.ok("put /app/a 1");
             before = Instant.now();
             member.ok("del --prefix /app/");
             awaitBackup();
         }
         assertContains("revision 2", restore("--time=" + before.atOffset(ZoneOffset.ofHours(2))));
-        try (LiveMember restored = member("restored")) {
-            try (LiveMember live = new LiveMember(root.resolve("live"))) {
+        try (Server restored = member("restored")) {
+            try (Server live = new Server(root.resolve("live"))) {
                 assertEquals("1\n", restored.ok("make-mirror --once --prefix /app/ " + live.url()));
                 assertEquals("/app/a\n1\n", live.ok("get --prefix /app/"));
             }
             // The restored cluster succeeds the first one. An empty one does not.
-            assertContains("revision " + restored.revision(), ok("verify"));
+            String revision = ok("verify").replaceFirst("(?s).*revision (\\d+).*", "$1");
+            assertContains("\"revision\":" + revision + ",", restored.ok("get none -w json"));
         }
         Directories.delete(root.resolve("restored"));
         member("empty").close();
@@ -104,12 +108,12 @@ class BackupCommandsTest {
     @Test
     void anEncryptedBackupNeedsItsKey() throws Exception {
         String key = newKey("key");
-        try (LiveMember member = member("live", key)) {
+        try (Server member = member("live", key)) {
             member.ok("put confidential confidential");
             awaitBackup();
         }
         for (String cluster : List.of("live", "another")) {
-            try (LiveMember member = new LiveMember(root.resolve(cluster), url())) {
+            try (Server member = new Server(root.resolve(cluster), url())) {
                 member.ok("put confidential again");
                 Eventually.await(
                         "the finding", () -> member.run("doctor").out().contains("--backup-key-file is not set"));
@@ -135,8 +139,47 @@ class BackupCommandsTest {
                         .err());
     }
 
-    private LiveMember member(String name, String... flags) {
-        LiveMember member = new LiveMember(
+    /// A member in this process. The embedded library has no backup.
+    private static final class Server implements AutoCloseable {
+        private final RunningServer server;
+
+        Server(Path directory, String... flags) throws Exception {
+            String clients = "http://127.0.0.1:" + Ports.free();
+            String peers = "http://127.0.0.1:" + Ports.free();
+            List<String> args = new ArrayList<>(List.of(
+                    "--name=m1",
+                    "--data-dir=" + directory.resolve("m1"),
+                    "--listen-client-urls=" + clients,
+                    "--advertise-client-urls=" + clients,
+                    "--listen-peer-urls=" + peers,
+                    "--initial-advertise-peer-urls=" + peers));
+            args.addAll(List.of(flags));
+            server = RunningServer.start(ServerConfig.parse(args, Map.of()));
+            Eventually.await("the v3 API", () -> run("get none").exitCode() == 0);
+        }
+
+        String url() {
+            return server.clientUrls().getFirst();
+        }
+
+        CommandLine run(String line) {
+            return CommandLine.run(LiveMember.env(url()), "", List.of(line.split(" ", -1)));
+        }
+
+        String ok(String line) {
+            CommandLine result = run(line);
+            assertEquals(0, result.exitCode(), result.err());
+            return result.out();
+        }
+
+        @Override
+        public void close() {
+            server.close();
+        }
+    }
+
+    private Server member(String name, String... flags) throws Exception {
+        Server member = new Server(
                 root.resolve(name),
                 Stream.concat(Stream.of(url(), "--backup-max-lag=1s"), Stream.of(flags))
                         .toArray(String[]::new));

@@ -27,9 +27,13 @@ final class LiveMember implements AutoCloseable {
 
     /// The variables of a v3 command that is patient enough for a busy machine.
     Map<String, String> env() {
+        return env(url());
+    }
+
+    static Map<String, String> env(String url) {
         return new HashMap<>(Map.of(
                 "ETCDCTL_API", "3",
-                "ETCDCTL_ENDPOINTS", url(),
+                "ETCDCTL_ENDPOINTS", url,
                 "ETCDCTL_COMMAND_TIMEOUT", "60s",
                 "ETCDCTL_DIAL_TIMEOUT", "20s"));
     }
