@@ -40,15 +40,18 @@ class MutatedDocumentTest {
 
     @Test
     void aSpoiltDocumentIsRefusedOrAppliedWhole() throws IOException {
-        RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(SEED);
         Mutation[] kinds = Mutation.values();
-        int turn = 0;
         for (Path document : sound()) {
             byte[] text = Files.readAllBytes(document);
+            // Seeded per document, so that a new document does not change the variants of the others.
+            long seed = (SEED << Integer.SIZE) + document.toString().hashCode();
+            RandomGenerator random =
+                    RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
+            int first = random.nextInt(kinds.length);
             for (int i = 0; i < EACH; i++) {
-                Mutation kind = kinds[turn++ % kinds.length];
+                Mutation kind = kinds[(first + i) % kinds.length];
                 byte[] spoilt = kind.of(text, random);
-                String told = "%s of %s, number %d of seed %d".formatted(kind, document.getParent(), turn, SEED);
+                String told = "%s of %s, number %d of seed %d".formatted(kind, document.getParent(), i, SEED);
                 try {
                     assertTimeoutPreemptively(LIMIT, () -> check(spoilt), told);
                 } catch (AssertionError | RuntimeException e) {
@@ -58,6 +61,17 @@ class MutatedDocumentTest {
         }
         assertEquals(List.of(), wrong);
         assertTrue(all > 150 && yaml * 2 >= all, "%d of %d are still YAML".formatted(yaml, all));
+    }
+
+    @Test
+    void aWrongOptionOfAServiceIsApplied() throws IOException {
+        String document = "#cloud-config\ncoreos:\n  locksmith:\n    window-start: noon\n    window-length: 1h\n";
+        assertEquals(0, check(document.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /// As in coreos-cloudinit, a wrong option of one service does not stop the rest of the document.
+    private static boolean isFatal(String finding) {
+        return finding.contains(": error: ") && !finding.contains("is still passed to the service");
     }
 
     private static List<Path> sound() throws IOException {
@@ -78,7 +92,8 @@ class MutatedDocumentTest {
         }
     }
 
-    private void check(byte[] spoilt) throws IOException {
+    /// Returns the exit code of the first run.
+    private int check(byte[] spoilt) throws IOException {
         Path file = Files.write(directory.resolve("user-data"), spoilt);
         Path root = Files.createDirectory(directory.resolve("root" + all));
         Agent validated = Agent.run("validate", file.toString());
@@ -87,7 +102,7 @@ class MutatedDocumentTest {
         yaml += validated.output().contains("[syntax]") ? 0 : 1;
 
         Agent first = render(root, file);
-        if (validated.exitCode() == 1) {
+        if (validated.output().lines().anyMatch(MutatedDocumentTest::isFatal)) {
             assertEquals(1, first.exitCode(), first::toString);
         }
         if (first.exitCode() == 0) {
@@ -100,6 +115,7 @@ class MutatedDocumentTest {
             assertEquals("", Disk.describe(root), first::toString);
         }
         delete(root);
+        return first.exitCode();
     }
 
     // deleting thousands of them at the end would take longer
