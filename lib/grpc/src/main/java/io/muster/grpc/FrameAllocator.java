@@ -21,6 +21,23 @@ final class FrameAllocator extends AbstractByteBufAllocator {
         private Arrivals() {}
     }
 
+    // The default pool has two arenas per CPU, and each takes 4 MiB once an event loop has used it.
+    private static final class Frames {
+        private static final int MAX_ARENAS = 4;
+
+        static final PooledByteBufAllocator POOL = new PooledByteBufAllocator(
+                true,
+                0,
+                Math.min(MAX_ARENAS, PooledByteBufAllocator.defaultNumDirectArena()),
+                PooledByteBufAllocator.defaultPageSize(),
+                PooledByteBufAllocator.defaultMaxOrder(),
+                PooledByteBufAllocator.defaultSmallCacheSize(),
+                PooledByteBufAllocator.defaultNormalCacheSize(),
+                false);
+
+        private Frames() {}
+    }
+
     private FrameAllocator() {
         super(true);
     }
@@ -60,6 +77,6 @@ final class FrameAllocator extends AbstractByteBufAllocator {
 
     @Override
     protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
-        return PooledByteBufAllocator.DEFAULT.directBuffer(initialCapacity, maxCapacity);
+        return Frames.POOL.directBuffer(initialCapacity, maxCapacity);
     }
 }
