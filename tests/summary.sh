@@ -1,13 +1,22 @@
-# Called by ./muster test: prints the slowest test classes and the totals of the JUnit reports. Fails if a test failed, if
+# Called by ./muster test: prints the first failures, the slowest test classes and the totals of the JUnit reports. Fails if a test failed, if
 # none ran, or, with CI=true, if one was skipped.
 # usage: summary.sh DIRECTORY    the directory that holds the modules
 set -eu
 export LC_ALL=C
 
+root=$1
+
+# Arguments: grep's.
+search_reports() {
+    find "$root"/*/target/surefire-reports "$root"/core/*/target/surefire-reports "$root"/lib/*/target/surefire-reports \
+        "$root"/*/target/failsafe-reports -name 'TEST-*.xml' -exec grep -h "$@" {} + 2>/dev/null
+}
+
+# Modules run in parallel, so Maven's own report of a failure may be thousands of lines up.
+search_reports -m 2 -B 1 -E '^ *<(failure|error) ' | cut -c 1-600 | head -n 30
+
 # One line per class: seconds, name, tests, failed, skipped.
-classes=$(find "$1"/*/target/surefire-reports "$1"/core/*/target/surefire-reports "$1"/lib/*/target/surefire-reports \
-    "$1"/*/target/failsafe-reports -name 'TEST-*.xml' 2>/dev/null \
-    -exec grep -h -m 1 '<testsuite ' {} + | awk '
+classes=$(search_reports -m 1 '<testsuite ' | awk '
     function attribute(name) {
         match($0, " " name "=\"[^\"]*\"")
         return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4)

@@ -47,6 +47,21 @@ class TestSummaryTest {
     }
 
     @Test
+    void repeatsTheCauseOfAFailure() throws IOException {
+        Path reports = Files.createDirectories(directory.resolve("module/target/surefire-reports"));
+        Files.writeString(reports.resolve("TEST-BrokenTest.xml"), """
+                <testsuite name="BrokenTest" time="1" tests="1" errors="0" skipped="0" failures="1">
+                  <testcase name="keepsTheKey">
+                    <failure message="the key is gone"/>
+                  </testcase>
+                </testsuite>
+                """);
+
+        String output = summary(false).output();
+        assertTrue(output.contains("keepsTheKey") && output.contains("the key is gone"), output);
+    }
+
+    @Test
     void runWithoutTestsFails() {
         assertEquals(1, summary(false).exitCode());
         assertTrue(summary(false).output().contains("no test ran"));
