@@ -57,8 +57,15 @@ class PodsIT {
             terminateAll();
             start(api, 0);
             awaitMembers(1);
+            Eventually.await("the mark", () -> Files.exists(directory.resolve("db-0/sole-member")));
+            terminateAll();
+            assertEquals(
+                    0,
+                    Command.run(directory, Map.of(), List.of("cp", "-a", "db-0", "old-copy"))
+                            .exitCode());
 
             api.replicas = 2;
+            start(api, 0);
             awaitLine(start(api, 1), "its data is now in");
             List<String> members = awaitMembers(2);
             assertTrue(client(1).get("/v2/keys/key").body().contains("kept"));
@@ -72,7 +79,13 @@ class PodsIT {
 
             etcdctl("snapshot", "save", "keys.db", "--endpoints=" + client(0).base(), "--dial-timeout=60s");
             terminateAll();
+            Directories.delete(directory.resolve("db-0"));
+            Files.move(directory.resolve("old-copy"), directory.resolve("db-0"));
+            awaitLine(start(api, 0), "an old copy from a time with one member");
             api.replicas = 1;
+            awaitMembers(1);
+
+            terminateAll();
             Directories.delete(directory.resolve("db-0"));
             awaitLine(start(api, 0), "shows that a cluster exists");
 

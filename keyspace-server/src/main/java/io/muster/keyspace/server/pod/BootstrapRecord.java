@@ -17,9 +17,11 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 
 /// Keeps a StatefulSet to one cluster. Its ConfigMap names that cluster, even if every volume is lost, and lists the
-/// pods that wait without data.
+/// pods that wait without data or share the cluster with others.
 record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
     private static final String CLUSTER = "cluster";
+    private static final String EMPTY = "empty";
+    private static final String SHARED = "member";
 
     /// What a pod without data does while no member responds.
     sealed interface Step {
@@ -37,13 +39,13 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
         if (isNew && pod.ordinal() == 0 && others.isEmpty()) {
             FilePermissions.makeDirectory(dataDir);
             DurableFile.write(claim(), UUID.randomUUID().toString(), DurableFile.OWNER_ONLY);
-            return record(entries, claimed().clusterId()) ? new Step.Bootstrap(claimed()) : next(replicas);
+            return record(entries, claimed().clusterId(), true) ? new Step.Bootstrap(claimed()) : next(replicas);
         }
         if (Files.exists(claim()) && Long.toHexString(claimed().clusterId()).equals(recorded)) {
             return new Step.Bootstrap(claimed());
         }
         Map<String, String> values = new TreeMap<>(entries.values());
-        if (values.put(name(), "empty") == null) {
+        if (!EMPTY.equals(values.put(name(), EMPTY))) {
             var _ = api.replace(entries, values);
         }
         return new Step.Wait(
@@ -73,9 +75,31 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
                 : adopt(restored);
     }
 
-    /// Records that this pod has a cluster's data, or returns why it must not serve that.
-    Optional<String> confirm(long clusterId) throws IOException, InterruptedException {
+    /// Like [#confirm], at the start. A copy of a sole member's volume would elect itself beside the cluster that has
+    /// grown since.
+    Optional<String> admit(long clusterId) throws IOException, InterruptedException {
         Files.deleteIfExists(claim());
+        boolean alone = Files.exists(soleMark());
+        if (alone) {
+            KubernetesApi.Entries entries = api.read();
+            List<String> others = entries.values().containsKey(name()) ? withData(entries, api.replicas()) : List.of();
+            if (!others.isEmpty()) {
+                return Optional.of(
+                        "this pod's volume is an old copy from a time with one member; delete it, or go back to it by deleting the volumes of "
+                                + others);
+            }
+        }
+        return confirm(clusterId, alone);
+    }
+
+    /// Records that this pod has a cluster's data, or returns why it must not serve that.
+    ///
+    /// @param alone whether it is the only member; only an old copy has that mark while the ConfigMap lists the pod
+    Optional<String> confirm(long clusterId, boolean alone) throws IOException, InterruptedException {
+        Files.deleteIfExists(claim());
+        if (!alone && Files.deleteIfExists(soleMark())) {
+            DurableFile.forceDirectory(dataDir);
+        }
         KubernetesApi.Entries entries = api.read();
         String own = Long.toHexString(clusterId);
         String recorded = entries.values().getOrDefault(CLUSTER, own);
@@ -84,13 +108,20 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
                     + " names " + recorded
                     + "; delete the volumes of the cluster that you do not need, and name the other one there");
         }
-        return record(entries, clusterId) ? Optional.empty() : confirm(clusterId);
+        if (!record(entries, clusterId, alone)) {
+            return confirm(clusterId, alone);
+        }
+        if (alone && !Files.exists(soleMark())) {
+            DurableFile.write(soleMark(), "", DurableFile.OWNER_ONLY);
+        }
+        return Optional.empty();
     }
 
-    private boolean record(KubernetesApi.Entries entries, long clusterId) throws IOException, InterruptedException {
+    private boolean record(KubernetesApi.Entries entries, long clusterId, boolean alone)
+            throws IOException, InterruptedException {
         Map<String, String> values = new TreeMap<>(entries.values());
         values.put(CLUSTER, Long.toHexString(clusterId));
-        values.remove(name());
+        values.compute(name(), (_, _) -> alone ? null : SHARED);
         return values.equals(entries.values()) || api.replace(entries, values);
     }
 
@@ -98,7 +129,8 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
     private List<String> withData(KubernetesApi.Entries entries, int replicas) {
         return IntStream.range(0, replicas)
                 .mapToObj(pod::nameOf)
-                .filter(other -> !other.equals(name()) && !entries.values().containsKey(other))
+                .filter(other ->
+                        !other.equals(name()) && !EMPTY.equals(entries.values().get(other)))
                 .toList();
     }
 
@@ -109,6 +141,10 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
     private InitialCluster claimed() throws IOException {
         return new InitialCluster(
                 List.of(InitialCluster.member(name(), List.of(pod.peerUrl()), Files.readString(claim()))));
+    }
+
+    private Path soleMark() {
+        return dataDir.resolve("sole-member");
     }
 
     // The first pod may be killed after it has changed the ConfigMap, and before its member exists.

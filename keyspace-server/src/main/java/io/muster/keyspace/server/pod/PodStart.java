@@ -67,8 +67,7 @@ public final class PodStart {
             BootstrapRecord record = new BootstrapRecord(api, pod, config.dataDir());
             while (true) {
                 try {
-                    Optional<String> obstacle =
-                            restored ? record.adopt(identity) : record.confirm(identity.clusterId());
+                    Optional<String> obstacle = restored ? record.adopt(identity) : record.admit(identity.clusterId());
                     if (obstacle.isEmpty()) {
                         return;
                     }

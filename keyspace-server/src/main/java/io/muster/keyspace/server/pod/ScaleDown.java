@@ -99,6 +99,7 @@ public final class ScaleDown implements AutoCloseable {
     }
 
     private void run() {
+        boolean recordedAlone = false;
         try {
             for (long round = 0; ; Thread.sleep(INTERVAL)) {
                 try {
@@ -106,8 +107,10 @@ public final class ScaleDown implements AutoCloseable {
                             || member.status().leaderId() == 0) {
                         shrinkTo(api.replicas());
                     }
-                    if (round % ROUNDS_PER_RECORD == 0) {
-                        record.confirm(member.clusterId()).ifPresent(LOG::error);
+                    boolean alone = member.members().stream().allMatch(each -> each.id() == member.id());
+                    if (round % ROUNDS_PER_RECORD == 0 || alone != recordedAlone) {
+                        record.confirm(member.clusterId(), alone).ifPresent(LOG::error);
+                        recordedAlone = alone;
                     }
                     round++;
                 } catch (IOException | ExecutionException e) {
