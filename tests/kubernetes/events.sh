@@ -4,6 +4,7 @@ set -euo pipefail
 . "${0%/*}/await.sh"
 cd "$(mktemp -d)"
 chart=/src/dist/helm/muster
+scheme=https
 domain=default.svc.cluster.local
 export ETCDCTL_API=3 ETCDCTL_CACERT=ca.crt ETCDCTL_CERT=tls.crt ETCDCTL_KEY=tls.key ETCDCTL_DIAL_TIMEOUT=10s LC_ALL=C
 passed=0
@@ -13,7 +14,7 @@ set -E
 
 quietly() { "$@" >>/logs/commands.log 2>&1; }
 upgrade() { quietly helm upgrade muster $chart --reuse-values "$@"; }
-at() { etcdctl --endpoints "https://muster-$1.muster-members.$domain:2379" "${@:2}"; }
+at() { etcdctl --endpoints "$scheme://muster-$1.muster-members.$domain:2379" "${@:2}"; }
 members() { at 0 member list | cut -d, -f1-3 | sort; }
 field() { kubectl get "$1" -o "jsonpath=$2"; }
 has_logged() { grep -q "$2" <(kubectl logs "$1"); }
@@ -23,7 +24,7 @@ has_no_pods() { [ -z "$(kubectl get pods -o name)" ]; }
 
 write() {
     for ((key = 0; ; key++)); do
-        if etcdctl --endpoints https://muster.$domain:2379 put "key$key" value &>/dev/null; then echo "key$key" >>acknowledged; fi
+        if etcdctl --endpoints $scheme://muster.$domain:2379 put "key$key" value &>/dev/null; then echo "key$key" >>acknowledged; fi
         sleep 0.3
     done
 }
@@ -162,6 +163,33 @@ check 3 "three lost volumes and a lost ConfigMap, and a restore of the backup"
 quietly helm uninstall muster
 await has_no_pods
 quietly kubectl delete pvc data-muster-0
-quietly helm install muster $chart --values values.yaml
-check 3 "a new installation on two of the volumes"
+quietly kubectl create secret generic own --from-file=cluster-secret=<(field secret/muster '{.data.cluster-secret}' | base64 -d)
+quietly kubectl delete secret muster
+quietly helm install muster $chart --values values.yaml --set tls.existingSecret=own
+check 3 "a new installation on two of the volumes, with an existing Secret"
+
+upgrade --set replicas=1
+await has_settled 1
+quietly helm rollback muster
+check 3 "a rollback of a scale-down"
+
+quietly helm uninstall muster
+await has_no_pods
+quietly kubectl delete pvc data-muster-{0,1,2}
+kill %write
+wait
+: >acknowledged
+scheme=http
+unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
+password=$(openssl rand -hex 8)
+quietly kubectl create secret generic join --from-literal="join-user=root:$password"
+quietly helm install muster $chart --set tls.enabled=false,joinUserSecret=join,javaOptions=-XX:TieredStopAtLevel=1
+await has_settled 3
+quietly at 0 --command-timeout=60s user add "root:$password"
+quietly at 0 --command-timeout=60s auth enable
+export ETCDCTL_USER=root:$password
+write &
+await has_written 0
+lose_volumes muster-1
+check 3 "a lost volume, with plain HTTP and authentication"
 echo "$passed passed, 0 failed"
