@@ -81,8 +81,9 @@ class PodsIT {
             terminateAll();
             Directories.delete(directory.resolve("db-0"));
             Files.move(directory.resolve("old-copy"), directory.resolve("db-0"));
-            awaitLine(start(api, 0), "an old copy from a time with one member");
             api.replicas = 1;
+            awaitLine(start(api, 0), "an old copy from a time with one member");
+            api.deleteEntry("db-0");
             awaitMembers(1);
 
             terminateAll();

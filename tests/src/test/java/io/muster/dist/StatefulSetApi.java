@@ -56,7 +56,12 @@ final class StatefulSetApi implements AutoCloseable {
                 account.toString());
     }
 
-    private void configMap(HttpExchange exchange) throws IOException {
+    synchronized void deleteEntry(String key) {
+        data.remove(key);
+        version++;
+    }
+
+    private synchronized void configMap(HttpExchange exchange) throws IOException {
         if (exchange.getRequestMethod().equals("PATCH")) {
             JsonNode patch = JSON.readTree(exchange.getRequestBody());
             if (patch.at("/metadata/resourceVersion").asInt() != version) {

@@ -75,21 +75,9 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
                 : adopt(restored);
     }
 
-    /// Like [#confirm], at the start. A copy of a sole member's volume would elect itself beside the cluster that has
-    /// grown since.
+    /// Like [#confirm], before the member runs.
     Optional<String> admit(long clusterId) throws IOException, InterruptedException {
-        Files.deleteIfExists(claim());
-        boolean alone = Files.exists(soleMark());
-        if (alone) {
-            KubernetesApi.Entries entries = api.read();
-            List<String> others = entries.values().containsKey(name()) ? withData(entries, api.replicas()) : List.of();
-            if (!others.isEmpty()) {
-                return Optional.of(
-                        "this pod's volume is an old copy from a time with one member; delete it, or go back to it by deleting the volumes of "
-                                + others);
-            }
-        }
-        return confirm(clusterId, alone);
+        return confirm(clusterId, Files.exists(soleMark()));
     }
 
     /// Records that this pod has a cluster's data, or returns why it must not serve that.
@@ -108,6 +96,14 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
                     + " names " + recorded
                     + "; delete the volumes of the cluster that you do not need, and name the other one there");
         }
+        // Such a copy elects itself beside the cluster that has grown since.
+        if (Files.exists(soleMark())
+                && entries.values().containsKey(name())
+                && entries.values().containsValue(SHARED)) {
+            return Optional.of(
+                    "this pod's volume is an old copy from a time with one member; delete it. To go back to that data instead, delete all other volumes, and then the entry "
+                            + name() + " of the ConfigMap " + pod.set());
+        }
         if (!record(entries, clusterId, alone)) {
             return confirm(clusterId, alone);
         }
@@ -121,7 +117,11 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
             throws IOException, InterruptedException {
         Map<String, String> values = new TreeMap<>(entries.values());
         values.put(CLUSTER, Long.toHexString(clusterId));
-        values.compute(name(), (_, _) -> alone ? null : SHARED);
+        if (!alone) {
+            values.put(name(), SHARED);
+        } else if (values.remove(name()) != null) {
+            values.values().removeIf(SHARED::equals);
+        }
         return values.equals(entries.values()) || api.replace(entries, values);
     }
 

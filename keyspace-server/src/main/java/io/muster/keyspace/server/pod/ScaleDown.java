@@ -107,7 +107,10 @@ public final class ScaleDown implements AutoCloseable {
                             || member.status().leaderId() == 0) {
                         shrinkTo(api.replicas());
                     }
-                    boolean alone = member.members().stream().allMatch(each -> each.id() == member.id());
+                    boolean alone = member.members().stream()
+                            .map(MemberInfo::id)
+                            .toList()
+                            .equals(List.of(member.id()));
                     if (round % ROUNDS_PER_RECORD == 0 || alone != recordedAlone) {
                         record.confirm(member.clusterId(), alone).ifPresent(LOG::error);
                         recordedAlone = alone;
