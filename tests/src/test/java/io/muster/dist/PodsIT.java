@@ -82,6 +82,11 @@ class PodsIT {
             Directories.delete(directory.resolve("db-0"));
             Files.move(directory.resolve("old-copy"), directory.resolve("db-0"));
             api.replicas = 1;
+            api.down = true;
+            ServerProcess unchecked = start(api, 0);
+            awaitMembers(1);
+            api.down = false;
+            assertEquals(1, unchecked.exitCode(PATIENCE));
             awaitLine(start(api, 0), "an old copy from a time with one member");
             api.deleteEntry("db-0");
             awaitMembers(1);

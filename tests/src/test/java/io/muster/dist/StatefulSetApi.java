@@ -21,6 +21,7 @@ final class StatefulSetApi implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     volatile int replicas = 3;
+    volatile boolean down;
 
     private final Path account;
     private final HttpsServer server =
@@ -62,6 +63,10 @@ final class StatefulSetApi implements AutoCloseable {
     }
 
     private synchronized void configMap(HttpExchange exchange) throws IOException {
+        if (down) {
+            respond(exchange, 503, Map.of());
+            return;
+        }
         if (exchange.getRequestMethod().equals("PATCH")) {
             JsonNode patch = JSON.readTree(exchange.getRequestBody());
             if (patch.at("/metadata/resourceVersion").asInt() != version) {

@@ -182,7 +182,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                         secret,
                         config.tls().secret().map(given -> new RotationCatchUp(config, given, member)),
                         backup,
-                        ScaleDown.begin(config, member))));
+                        ScaleDown.begin(config, member, launch.machine().halt()))));
     }
 
     @Override

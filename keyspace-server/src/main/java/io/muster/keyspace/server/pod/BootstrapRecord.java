@@ -97,11 +97,9 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
                     + "; delete the volumes of the cluster that you do not need, and name the other one there");
         }
         // Such a copy elects itself beside the cluster that has grown since.
-        if (Files.exists(soleMark())
-                && entries.values().containsKey(name())
-                && entries.values().containsValue(SHARED)) {
+        if (Files.exists(soleMark()) && entries.values().containsKey(name()) && listsOtherMember(entries)) {
             return Optional.of(
-                    "this pod's volume is an old copy from a time with one member; delete it. To go back to that data instead, delete all other volumes, and then the entry "
+                    "this pod's volume is an old copy from a time with one member; delete it, and run the other pods. To go back to that data instead, delete all other volumes, and then the entry "
                             + name() + " of the ConfigMap " + pod.set());
         }
         if (!record(entries, clusterId, alone)) {
@@ -119,7 +117,8 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
         values.put(CLUSTER, Long.toHexString(clusterId));
         if (!alone) {
             values.put(name(), SHARED);
-        } else if (values.remove(name()) != null) {
+        } else {
+            values.remove(name());
             values.values().removeIf(SHARED::equals);
         }
         return values.equals(entries.values()) || api.replace(entries, values);
@@ -132,6 +131,12 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
                 .filter(other ->
                         !other.equals(name()) && !EMPTY.equals(entries.values().get(other)))
                 .toList();
+    }
+
+    private boolean listsOtherMember(KubernetesApi.Entries entries) {
+        return entries.values().entrySet().stream()
+                .anyMatch(entry ->
+                        !entry.getKey().equals(name()) && entry.getValue().equals(SHARED));
     }
 
     private String name() {

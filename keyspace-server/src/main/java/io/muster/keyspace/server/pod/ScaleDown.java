@@ -7,6 +7,7 @@ import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.keyspace.server.config.PodSettings;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.member.Member;
+import io.muster.storage.Halt;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,26 +38,28 @@ public final class ScaleDown implements AutoCloseable {
 
     private final PodSettings pod;
     private final Member member;
+    private final Halt halt;
     private final KubernetesApi api;
     private final BootstrapRecord record;
     private final Thread thread =
             Thread.ofPlatform().name("scale-down").daemon().unstarted(this::run);
     private volatile String notice = "";
 
-    private ScaleDown(PodSettings pod, Path dataDir, Member member) throws IOException {
+    private ScaleDown(PodSettings pod, Path dataDir, Member member, Halt halt) throws IOException {
         this.pod = pod;
         this.member = member;
+        this.halt = halt;
         this.api = new KubernetesApi(pod);
         this.record = new BootstrapRecord(api, pod, dataDir);
     }
 
     /// Empty for a member that is not a pod, or has no service account.
-    public static Optional<ScaleDown> begin(ServerConfig config, Member member) {
+    public static Optional<ScaleDown> begin(ServerConfig config, Member member, Halt halt) {
         if (config.pod().isEmpty()) {
             return Optional.empty();
         }
         try {
-            ScaleDown started = new ScaleDown(config.pod().get(), config.dataDir(), member);
+            ScaleDown started = new ScaleDown(config.pod().get(), config.dataDir(), member, halt);
             started.thread.start();
             return Optional.of(started);
         } catch (IOException e) {
@@ -112,7 +115,8 @@ public final class ScaleDown implements AutoCloseable {
                             .toList()
                             .equals(List.of(member.id()));
                     if (round % ROUNDS_PER_RECORD == 0 || alone != recordedAlone) {
-                        record.confirm(member.clusterId(), alone).ifPresent(LOG::error);
+                        // A sole member that has started without the API may be serving beside the real cluster.
+                        record.confirm(member.clusterId(), alone).ifPresent(alone ? halt::halt : LOG::error);
                         recordedAlone = alone;
                     }
                     round++;
