@@ -19,8 +19,9 @@ import java.util.Map;
 
 /// What a cluster has in each API. All requests are HTTP, so that a line that stays v2 loads no gRPC.
 final class ApiProbe {
-    // The first call of the gateway is slow.
-    private static final Duration GATEWAY_TIMEOUT = Duration.ofSeconds(5);
+    /// As long as etcdctl 3 waits. A first call or a password hash can exceed v2's one second.
+    static final Duration V3_TIMEOUT = Duration.ofSeconds(5);
+
     private static final HttpResponse NO_RESPONSE = new HttpResponse("", 0, Map.of(), new byte[0]);
 
     private final Cluster cluster;
@@ -146,7 +147,8 @@ final class ApiProbe {
     private ApiUse assumed() throws CommandFailure {
         String body = members.status() == 0
                 ? ""
-                : ask(cluster, HttpRequest.get("/version")).text();
+                : ask(cluster.waitingAtLeast(V3_TIMEOUT), HttpRequest.get("/version"))
+                        .text();
         String field = "\"etcdserver\":\"";
         int start = body.indexOf(field) + field.length();
         String version = body.contains(field) ? body.substring(start).split("\"", -1)[0] : "";
@@ -160,7 +162,7 @@ final class ApiProbe {
 
     private HttpResponse call(String path, String json) throws CommandFailure {
         return ask(
-                cluster.waitingAtLeast(GATEWAY_TIMEOUT),
+                cluster.waitingAtLeast(V3_TIMEOUT),
                 HttpRequest.json("POST", path, Utf8.encode(json)).harmlessTwice());
     }
 

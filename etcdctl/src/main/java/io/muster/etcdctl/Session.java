@@ -162,7 +162,9 @@ final class Session {
     }
 
     AccessControl access() {
-        return new AccessControl(new AdminClient(cluster), terminal);
+        boolean onlyV2 = v3 == null || v3.hasV2Option();
+        return new AccessControl(
+                new AdminClient(onlyV2 ? cluster : cluster.waitingAtLeast(ApiProbe.V3_TIMEOUT)), terminal);
     }
 
     ExitCode doctor() throws CommandFailure, InterruptedException {

@@ -57,15 +57,18 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
         this.failover = new Failover<>(endpoints, 0, this);
     }
 
-    /// The same client with timeouts of at least this length.
+    /// The same client with timeouts of at least this length. It starts at the endpoint that responded last.
     public Cluster waitingAtLeast(Duration time) {
-        return new Cluster(
+        Cluster patient = new Cluster(
                 endpoints(),
                 timeout.compareTo(time) > 0 ? timeout : time,
                 tls,
                 totalTimeout.compareTo(time) > 0 ? totalTimeout : time,
                 credentials,
                 trace);
+        Failover<Endpoint, CommandFailure> own = failover;
+        patient.failover = new Failover<>(own.endpoints(), own.preferredIndex(), patient);
+        return patient;
     }
 
     public List<Endpoint> endpoints() {

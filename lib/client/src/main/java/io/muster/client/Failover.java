@@ -27,6 +27,10 @@ public final class Failover<T, E extends Exception> {
         return endpoints;
     }
 
+    int preferredIndex() {
+        return preferred.get();
+    }
+
     /// The endpoint at which the next request starts.
     public T preferred() {
         return endpoints.get(preferred.get());
