@@ -56,7 +56,7 @@ class DiscoveryKillIT {
 
     // What a real node says of a connection that broke while it registered, and of a server that needs more than 5 s
     // for an answer, as on a machine that has other things to do.
-    private static final Pattern CUT = Pattern.compile("EOF|connection re(set|fused)|deadline exceeded");
+    private static final Pattern CUT = Pattern.compile("EOF|broken pipe|connection re(set|fused)|deadline exceeded");
 
     // Nodes wait for seconds before they ask again, here for a tenth of that.
     private static final Sleeper SHORTER = pause -> Thread.sleep(pause.dividedBy(10));
