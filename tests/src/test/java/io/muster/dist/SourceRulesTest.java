@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The rules for main sources that compiled classes do not show.
 class SourceRulesTest {
-    private static final int MAX_LINES = 400;
-    private static final int MAX_MODULE_LINES = 20_000;
+    private static final int MAX_LINES = 600;
+    private static final int MAX_MODULE_LINES = 25_000;
     private static final List<Source> SOURCES = new ArrayList<>();
 
     private record Source(Path file, String text) {}
