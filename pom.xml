@@ -37,7 +37,6 @@
     <module>core/consensus</module>
     <module>core/member</module>
     <module>core/api</module>
-    <module>core/client-port</module>
     <module>core/offline</module>
     <module>core/backup</module>
     <module>keyspace-server</module>
@@ -272,18 +271,6 @@
       <dependency>
         <groupId>io.muster</groupId>
         <artifactId>api</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-        <scope>test</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.muster</groupId>
-        <artifactId>client-port</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.muster</groupId>
-        <artifactId>client-port</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>

@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>client-port</artifactId>
+      <artifactId>api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>

@@ -21,7 +21,7 @@
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>client-port</artifactId>
+      <artifactId>api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
@@ -86,12 +86,6 @@
     <dependency>
       <groupId>io.muster</groupId>
       <artifactId>api</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.muster</groupId>
-      <artifactId>client-port</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>api</artifactId>
-  <description>The v3 API with its transports, and the passwords and dialects that it shares with v2.</description>
+  <description>The client port: the v2 and v3 APIs with their transports, and the console.</description>
 
   <properties>
     <!-- cluster tests often wait for timeouts -->
@@ -43,6 +43,14 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
@@ -90,7 +98,7 @@
 
   <build>
     <plugins>
-      <!-- v3 test servers, for the tests of other modules -->
+      <!-- test servers, for the tests of other modules -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -233,7 +233,6 @@ class ArchitectureTest {
                         "member",
                         "offline",
                         "api",
-                        "client-port",
                         "keyspace-server",
                         "discovery-server",
                         "grpc"))
