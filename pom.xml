@@ -48,8 +48,9 @@
     <module>fleet</module>
     <module>locksmith</module>
     <module>dist</module>
-    <module>harness</module>
-    <module>chaos</module>
+    <module>tools/harness</module>
+    <module>tools/chaos</module>
+    <module>tools/bench</module>
     <module>tests</module>
   </modules>
 
@@ -330,6 +331,11 @@
       <dependency>
         <groupId>io.muster</groupId>
         <artifactId>chaos</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>bench</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

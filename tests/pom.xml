@@ -11,33 +11,17 @@
   </parent>
 
   <artifactId>tests</artifactId>
-  <description>Tests of the distribution, benchmarks and the fuzzer.</description>
+  <description>Tests of the distribution.</description>
+
+  <properties>
+    <!-- the module has only tests -->
+    <jar.skipIfEmpty>true</jar.skipIfEmpty>
+  </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>chaos</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.muster</groupId>
-      <artifactId>common</artifactId>
-      <type>test-jar</type>
-      <scope>compile</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.muster</groupId>
-      <artifactId>mvcc</artifactId>
-      <type>test-jar</type>
-      <scope>compile</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>compile</scope>
+      <artifactId>bench</artifactId>
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
@@ -86,38 +70,10 @@
       <artifactId>testcontainers</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.muster</groupId>
-      <artifactId>embedded</artifactId>
-    </dependency>
   </dependencies>
 
   <build>
-    <!-- without the version, so that ./muster cannot find the jar of an earlier release -->
-    <finalName>tests</finalName>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- what the demo, the benchmarks and the chaos runs need besides the distribution -->
-            <id>lib</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <includeArtifactIds>awaitility,hamcrest,common,mvcc,embedded,harness,chaos</includeArtifactIds>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <stripVersion>true</stripVersion>
-              <overWriteReleases>true</overWriteReleases>
-              <overWriteSnapshots>true</overWriteSnapshots>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -8,7 +8,7 @@ root=$1
 
 # Arguments: grep's.
 search_reports() {
-    find "$root"/*/target/surefire-reports "$root"/core/*/target/surefire-reports "$root"/lib/*/target/surefire-reports \
+    find "$root"/*/target/surefire-reports "$root"/*/*/target/surefire-reports \
         "$root"/*/target/failsafe-reports -name 'TEST-*.xml' -exec grep -h "$@" {} + 2>/dev/null
 }
 

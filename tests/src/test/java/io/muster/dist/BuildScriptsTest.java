@@ -74,13 +74,13 @@ class BuildScriptsTest {
     @Test
     void jobIgnoresTheJarsOfEarlierReleases() throws IOException {
         mockFinishedBuild();
-        Path target = Files.createDirectories(directory.resolve("tests/target"));
-        Files.createFile(target.resolve("tests-0.1.0-SNAPSHOT.jar"));
-        Files.createFile(target.resolve("tests.jar"));
+        Path target = Files.createDirectories(directory.resolve("tools/bench/target"));
+        Files.createFile(target.resolve("bench-0.1.0-SNAPSHOT.jar"));
+        Files.createFile(target.resolve("bench.jar"));
 
         Command demo = run("muster demo");
 
-        assertTrue(demo.output().contains("\n-cp\ntests/target/tests.jar:"), demo.toString());
+        assertTrue(demo.output().contains("\n-cp\ntools/bench/target/bench.jar:"), demo.toString());
     }
 
     @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Each explanation with the shortest run that needed it, and the recorded answers of both servers. `./muster
-/// fuzz --record tests/src/test/resources/explained` records a new one.
+/// fuzz --record tools/bench/src/test/resources/explained` records a new one.
 class ExplainedTest {
     @ParameterizedTest
     @EnumSource

@@ -8,6 +8,7 @@
     <groupId>io.muster</groupId>
     <artifactId>muster</artifactId>
     <version>0.3.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>harness</artifactId>
