@@ -16,6 +16,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>common</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

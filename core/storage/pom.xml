@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
+      <artifactId>keyspace</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
       <artifactId>common</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

@@ -20,10 +20,6 @@
       <artifactId>common</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.muster</groupId>
-      <artifactId>keyspace</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>

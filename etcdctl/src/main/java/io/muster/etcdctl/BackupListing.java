@@ -2,9 +2,9 @@ package io.muster.etcdctl;
 
 import io.muster.backup.restore.Catalog;
 import io.muster.backup.restore.Inventory;
+import io.muster.common.bytes.JsonWriter;
 import io.muster.etcdctl.v3.GoText;
 import io.muster.etcdctl.v3.V3Table;
-import io.muster.keyspace.wire.JsonWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

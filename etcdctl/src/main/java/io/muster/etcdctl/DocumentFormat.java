@@ -11,7 +11,7 @@ import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
-import io.muster.keyspace.wire.Utf8;
+import io.muster.common.bytes.Utf8;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;

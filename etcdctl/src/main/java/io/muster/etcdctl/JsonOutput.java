@@ -1,8 +1,8 @@
 package io.muster.etcdctl;
 
+import io.muster.common.bytes.JsonWriter;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Node;
-import io.muster.keyspace.wire.JsonWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.bytes.Utf8;
 import io.muster.embedded.FaultProxy;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
-import io.muster.keyspace.wire.Utf8;
 import io.muster.keyspace.wire.V2Request;
 import java.time.Duration;
 import java.util.List;

@@ -37,9 +37,10 @@ class ArchitectureTest {
     private static final ModuleDiagram DIAGRAM =
             ModuleDiagram.read(Reactor.ROOT.resolve("docs/develop/architecture.md"));
     private static final DescribedPredicate<JavaClass> V3_DISK = resideInAnyPackage("io.muster.mvcc.disk");
+    private static final DescribedPredicate<JavaClass> BYTES = resideInAnyPackage("io.muster.common.bytes");
     /// What must give the same result on every member.
     private static final DescribedPredicate<JavaClass> STORES =
-            in("keyspace", "mvcc").and(not(V3_DISK));
+            in("keyspace", "mvcc").and(not(V3_DISK)).or(BYTES);
     private static final DescribedPredicate<JavaClass> CORE =
             STORES.or(in("cloud-config")).or(resideInAnyPackage("io.muster.fleet..", "io.muster.common.etcd"));
 
@@ -187,8 +188,11 @@ class ArchitectureTest {
         // a URI is only a value
         forbid(CORE, nameMatching("java\\.(io\\.File|nio\\.file\\.|nio\\.channels\\.|net\\.(?!URI)).*"));
         forbid(in("cloud-config"), in("common").and(not(resideInAnyPackage("..common.etcd", "..common.flags"))));
+        forbid(in("keyspace").or(BYTES), in("common").and(not(BYTES)));
         // parsers may read a stream that the caller opened
-        forbid(in("keyspace"), nameMatching("java\\.(io\\.(?!IOException$|InputStream$|Serializable$)|net\\.).*"));
+        forbid(
+                in("keyspace").or(BYTES),
+                nameMatching("java\\.(io\\.(?!IOException$|InputStream$|Serializable$)|net\\.).*"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.muster.api;
 
+import io.muster.common.bytes.ByteSink;
 import io.muster.common.flags.Booleans;
 import io.muster.host.process.ProductVersion;
 import io.muster.keyspace.Action;
@@ -7,7 +8,6 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Node;
 import io.muster.keyspace.Outcome;
-import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.EventJson;
 import java.util.Arrays;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.muster.offline;
 
 import com.google.protobuf.ByteString;
+import io.muster.common.bytes.ByteSink;
 import io.muster.common.tls.Digests;
 import io.muster.grpc.v3.HashKVResponse;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.StoreImage;
-import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.keyspace.wire.V3Dump;
 import io.muster.member.bolt.BoltNames;

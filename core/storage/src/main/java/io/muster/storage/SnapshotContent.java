@@ -1,6 +1,6 @@
 package io.muster.storage;
 
-import io.muster.keyspace.wire.ByteSink;
+import io.muster.common.bytes.ByteSink;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -2,8 +2,8 @@ package io.muster.discovery.edge;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.muster.common.bytes.JsonWriter;
 import io.muster.http.server.RequestTarget;
-import io.muster.keyspace.wire.JsonWriter;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;

@@ -2,10 +2,10 @@ package io.muster.discovery.http;
 
 import io.muster.api.Dialect;
 import io.muster.api.keys.Form;
+import io.muster.common.bytes.Utf8;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.FormBody;
 import io.muster.http.server.RequestTarget;
-import io.muster.keyspace.wire.Utf8;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,10 @@
 package io.muster.discovery.http;
 
+import io.muster.common.bytes.JsonWriter;
 import io.muster.discovery.edge.Invitation;
 import io.muster.discovery.registry.Administration;
 import io.muster.discovery.registry.TokenView;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.wire.JsonWriter;
 
 /// A [TokenView] as JSON. Times have the format of RFC 3339, and unknown members are omitted.
 final class TokenViewJson {

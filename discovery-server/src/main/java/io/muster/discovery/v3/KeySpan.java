@@ -1,8 +1,8 @@
 package io.muster.discovery.v3;
 
 import com.google.protobuf.ByteString;
+import io.muster.common.bytes.Utf8;
 import io.muster.discovery.registry.Token;
-import io.muster.keyspace.wire.Utf8;
 import java.util.Comparator;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.muster.discovery.v3;
 
+import io.muster.common.bytes.Utf8;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
 import io.muster.grpc.Code;
@@ -13,7 +14,6 @@ import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
-import io.muster.keyspace.wire.Utf8;
 import java.util.Optional;
 import java.util.function.Function;
 

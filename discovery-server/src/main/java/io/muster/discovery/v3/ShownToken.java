@@ -1,12 +1,12 @@
 package io.muster.discovery.v3;
 
 import com.google.protobuf.ByteString;
+import io.muster.common.bytes.Utf8;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.Token;
 import io.muster.grpc.v3.KeyValue;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
-import io.muster.keyspace.wire.Utf8;
 import java.util.Optional;
 
 /// A token as v3 shows it, under the name that the client knows.

@@ -2,8 +2,8 @@ package io.muster.etcdctl.migrate;
 
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
+import io.muster.common.bytes.Utf8;
 import io.muster.etcdctl.v3.Invocation;
-import io.muster.keyspace.wire.Utf8;
 import java.util.Collection;
 import java.util.stream.Collectors;
 

@@ -2,12 +2,12 @@ package io.muster.etcdctl.migrate;
 
 import com.google.protobuf.ByteString;
 import io.muster.client.CommandFailure;
+import io.muster.common.bytes.Utf8;
 import io.muster.etcdctl.migrate.V3Calls.Reply;
 import io.muster.grpc.v3.KeyValue;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.keyspace.Key;
-import io.muster.keyspace.wire.Utf8;
 import java.util.LinkedHashSet;
 import java.util.Set;
 

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.muster.keyspace.wire.JsonWriter;
+import io.muster.common.bytes.JsonWriter;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;

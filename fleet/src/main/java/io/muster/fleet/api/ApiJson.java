@@ -1,5 +1,6 @@
 package io.muster.fleet.api;
 
+import io.muster.common.bytes.JsonWriter;
 import io.muster.fleet.json.JsonValue;
 import io.muster.fleet.json.MemberName;
 import io.muster.fleet.plan.Machine;
@@ -8,7 +9,6 @@ import io.muster.fleet.store.UnitStatus;
 import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
 import io.muster.fleet.unit.UnitOption;
-import io.muster.keyspace.wire.JsonWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.muster.fleet.json;
 
-import io.muster.keyspace.wire.JsonWriter;
+import io.muster.common.bytes.JsonWriter;
 import java.nio.charset.StandardCharsets;
 
 /// Names of members that people choose, such as `x\x2dy.service`. The writer takes names as they are.

@@ -1,10 +1,10 @@
 package io.muster.fleet.store;
 
+import io.muster.common.bytes.JsonWriter;
 import io.muster.fleet.json.JsonValue;
 import io.muster.fleet.json.MemberName;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.unit.UnitFile;
-import io.muster.keyspace.wire.JsonWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.muster.fleet.unit;
 
-import io.muster.keyspace.wire.JsonWriter;
+import io.muster.common.bytes.JsonWriter;
 import java.util.List;
 
 /// The part of a unit file that stays in memory for scheduling.

@@ -1,6 +1,6 @@
 package io.muster.fleetd.api;
 
-import io.muster.keyspace.wire.JsonWriter;
+import io.muster.common.bytes.JsonWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

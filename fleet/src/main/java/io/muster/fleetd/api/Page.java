@@ -1,6 +1,6 @@
 package io.muster.fleetd.api;
 
-import io.muster.keyspace.wire.JsonWriter;
+import io.muster.common.bytes.JsonWriter;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Base64;

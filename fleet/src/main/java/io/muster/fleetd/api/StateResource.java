@@ -1,9 +1,9 @@
 package io.muster.fleetd.api;
 
+import io.muster.common.bytes.JsonWriter;
 import io.muster.fleet.api.ApiJson;
 import io.muster.fleet.store.Registry;
 import io.muster.fleet.store.UnitStatus;
-import io.muster.keyspace.wire.JsonWriter;
 import java.util.List;
 
 /// What systemd says of the units, one entry a machine.

@@ -1,10 +1,10 @@
 package io.muster.fleetd.machine;
 
+import io.muster.common.bytes.JsonWriter;
 import io.muster.fleet.api.ApiJson;
 import io.muster.fleet.api.Printout;
 import io.muster.fleetd.store.Answer;
 import io.muster.fleetd.store.Question;
-import io.muster.keyspace.wire.JsonWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,10 @@
 package io.muster.fleetd.store;
 
+import io.muster.common.bytes.JsonWriter;
 import io.muster.fleet.json.JsonValue;
 import io.muster.fleet.store.FleetKeys;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
-import io.muster.keyspace.wire.JsonWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.muster.fleetd.store;
 
+import io.muster.common.bytes.JsonWriter;
 import io.muster.fleet.json.MemberName;
 import io.muster.fleet.store.Registry;
 import io.muster.fleet.store.UnitStatus;
 import io.muster.fleet.unit.TargetState;
 import io.muster.keyspace.Key;
-import io.muster.keyspace.wire.JsonWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

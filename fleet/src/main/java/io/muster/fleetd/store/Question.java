@@ -1,7 +1,7 @@
 package io.muster.fleetd.store;
 
+import io.muster.common.bytes.JsonWriter;
 import io.muster.fleet.json.JsonValue;
-import io.muster.keyspace.wire.JsonWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;

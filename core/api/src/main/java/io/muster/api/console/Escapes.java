@@ -1,8 +1,8 @@
 package io.muster.api.console;
 
 import com.google.protobuf.ByteString;
+import io.muster.common.bytes.Utf8;
 import io.muster.http.page.Excerpt;
-import io.muster.keyspace.wire.Utf8;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import java.util.HexFormat;

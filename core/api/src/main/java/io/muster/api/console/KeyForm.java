@@ -1,8 +1,8 @@
 package io.muster.api.console;
 
+import io.muster.common.bytes.Utf8;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
-import io.muster.keyspace.wire.Utf8;
 import org.jspecify.annotations.Nullable;
 
 /// The form for a value.

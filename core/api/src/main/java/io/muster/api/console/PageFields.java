@@ -1,8 +1,8 @@
 package io.muster.api.console;
 
+import io.muster.common.bytes.Utf8;
 import io.muster.http.server.PercentEncoding;
 import io.muster.http.server.PercentEncoding.MalformedEscape;
-import io.muster.keyspace.wire.Utf8;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;

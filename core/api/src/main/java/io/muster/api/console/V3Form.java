@@ -1,7 +1,7 @@
 package io.muster.api.console;
 
 import com.google.protobuf.ByteString;
-import io.muster.keyspace.wire.Utf8;
+import io.muster.common.bytes.Utf8;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.kv.KeyVersion;
 import org.jspecify.annotations.Nullable;

@@ -2,11 +2,11 @@ package io.muster.api.keys;
 
 import io.muster.api.Dialect;
 import io.muster.common.admission.Reservation;
+import io.muster.common.bytes.ByteSink;
 import io.muster.http.server.PortUsage;
 import io.muster.keyspace.Action;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Node;
-import io.muster.keyspace.wire.ByteSink;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package io.muster.api.v2;
 
-import io.muster.keyspace.wire.Utf8;
+import io.muster.common.bytes.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;

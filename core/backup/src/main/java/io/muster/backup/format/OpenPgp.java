@@ -1,7 +1,7 @@
 package io.muster.backup.format;
 
+import io.muster.common.bytes.ByteSink;
 import io.muster.common.os.Reason;
-import io.muster.keyspace.wire.ByteSink;
 import io.muster.member.backup.BackupKey;
 import io.muster.storage.SnapshotContent;
 import java.io.BufferedInputStream;

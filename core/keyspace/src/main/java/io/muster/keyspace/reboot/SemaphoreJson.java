@@ -1,7 +1,7 @@
 package io.muster.keyspace.reboot;
 
+import io.muster.common.bytes.JsonWriter;
 import io.muster.keyspace.wire.Json;
-import io.muster.keyspace.wire.JsonWriter;
 import io.muster.keyspace.wire.MalformedBytesException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.muster.keyspace.wire;
 
+import io.muster.common.bytes.ByteSink;
+import io.muster.common.bytes.JsonWriter;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessVerdict;
 import io.muster.keyspace.access.Permissions;

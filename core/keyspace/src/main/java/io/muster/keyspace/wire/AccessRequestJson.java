@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.muster.common.bytes.Utf8;
 import io.muster.keyspace.access.Permissions;
 import io.muster.keyspace.access.Role;
 import java.io.IOException;

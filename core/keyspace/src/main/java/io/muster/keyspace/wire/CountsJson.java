@@ -1,5 +1,6 @@
 package io.muster.keyspace.wire;
 
+import io.muster.common.bytes.JsonWriter;
 import io.muster.keyspace.Action;
 import io.muster.keyspace.store.Counts;
 import java.util.Map;

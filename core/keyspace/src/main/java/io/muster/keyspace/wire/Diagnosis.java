@@ -1,6 +1,7 @@
 package io.muster.keyspace.wire;
 
 import com.fasterxml.jackson.core.JsonParser;
+import io.muster.common.bytes.JsonWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

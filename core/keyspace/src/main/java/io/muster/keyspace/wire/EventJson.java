@@ -1,5 +1,7 @@
 package io.muster.keyspace.wire;
 
+import io.muster.common.bytes.ByteSink;
+import io.muster.common.bytes.JsonWriter;
 import io.muster.keyspace.Action;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;

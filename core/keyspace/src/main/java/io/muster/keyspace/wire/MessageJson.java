@@ -1,5 +1,6 @@
 package io.muster.keyspace.wire;
 
+import io.muster.common.bytes.JsonWriter;
 import java.util.Optional;
 
 /// The body of an error outside `/v2/keys`: `{"message":"..."}`, without a newline.

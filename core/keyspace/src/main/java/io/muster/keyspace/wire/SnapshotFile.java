@@ -1,5 +1,7 @@
 package io.muster.keyspace.wire;
 
+import io.muster.common.bytes.ByteSink;
+import io.muster.common.bytes.ByteWriter;
 import io.muster.keyspace.store.StoreImage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,6 +2,7 @@ package io.muster.keyspace.wire;
 
 import static io.muster.keyspace.store.TreeDigest.combine;
 
+import io.muster.common.bytes.ByteWriter;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.store.Store;

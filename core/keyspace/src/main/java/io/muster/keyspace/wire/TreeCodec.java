@@ -1,5 +1,6 @@
 package io.muster.keyspace.wire;
 
+import io.muster.common.bytes.ByteWriter;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.store.Tree;
 import java.time.Instant;

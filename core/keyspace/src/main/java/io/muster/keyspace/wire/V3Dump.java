@@ -1,5 +1,6 @@
 package io.muster.keyspace.wire;
 
+import io.muster.common.bytes.ByteSink;
 import io.muster.keyspace.store.StoreImage;
 
 /// A copy of a v3 store, as long as its source is open.

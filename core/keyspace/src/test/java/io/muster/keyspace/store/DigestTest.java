@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.bytes.Utf8;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.StoreDigest;
-import io.muster.keyspace.wire.Utf8;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

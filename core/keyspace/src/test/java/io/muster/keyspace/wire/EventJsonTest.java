@@ -3,6 +3,7 @@ package io.muster.keyspace.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.common.bytes.Utf8;
 import io.muster.keyspace.Action;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;

@@ -1,11 +1,11 @@
 package io.muster.member.bolt;
 
+import io.muster.common.bytes.ByteSink;
 import io.muster.common.tls.Digests;
 import io.muster.grpc.log.StoredLease;
 import io.muster.grpc.log.StoredRole;
 import io.muster.grpc.log.StoredUser;
 import io.muster.grpc.v3.AlarmMember;
-import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.member.v3.V3Snapshot;
 import io.muster.mvcc.MvccView;

@@ -3,7 +3,7 @@ package io.muster.member.bolt;
 import static io.muster.member.bolt.BoltPages.ELEMENT;
 import static io.muster.member.bolt.BoltPages.HEADER;
 
-import io.muster.keyspace.wire.ByteSink;
+import io.muster.common.bytes.ByteSink;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;

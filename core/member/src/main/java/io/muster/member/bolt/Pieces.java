@@ -1,6 +1,6 @@
 package io.muster.member.bolt;
 
-import io.muster.keyspace.wire.ByteSink;
+import io.muster.common.bytes.ByteSink;
 import java.util.Arrays;
 import java.util.function.Consumer;
 

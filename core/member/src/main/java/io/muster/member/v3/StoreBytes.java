@@ -1,7 +1,7 @@
 package io.muster.member.v3;
 
+import io.muster.common.bytes.ByteSink;
 import io.muster.keyspace.store.StoreImage;
-import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.SnapshotCodec;
 import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.keyspace.wire.V3Header;

@@ -1,7 +1,6 @@
 package io.muster.http.client;
 
 import io.muster.http.tls.ClientTls;
-import io.muster.keyspace.Event;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.muster.http.page;
 
-import io.muster.keyspace.wire.Utf8;
+import io.muster.common.bytes.Utf8;
 
 /// Stored text of any length and any bytes, as a page can show it.
 public final class Excerpt {

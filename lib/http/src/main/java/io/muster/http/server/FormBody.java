@@ -1,6 +1,6 @@
 package io.muster.http.server;
 
-import io.muster.keyspace.wire.Utf8;
+import io.muster.common.bytes.Utf8;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.muster.http.server;
 
-import io.muster.keyspace.wire.Utf8;
+import io.muster.common.bytes.Utf8;
 
 /// Percent encoding as Go's `net/url` decodes it: any byte may be encoded, and bytes that are not UTF-8 stay
 /// distinguishable.

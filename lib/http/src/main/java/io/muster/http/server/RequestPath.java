@@ -1,8 +1,8 @@
 package io.muster.http.server;
 
+import io.muster.common.bytes.Utf8;
 import io.muster.http.server.PercentEncoding.MalformedEscape;
 import io.muster.keyspace.Key;
-import io.muster.keyspace.wire.Utf8;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.muster.keyspace.wire;
+package io.muster.common.bytes;
 
 import java.time.Instant;
 import java.util.Arrays;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// byte, lowest first, and the high bit marks that more follow. Strings and lists begin with their size.
 ///
 /// With a sink, the array does not grow: it passes its content on whenever that becomes large.
-final class ByteWriter {
+public final class ByteWriter {
     private static final int SIZE_MAX = Integer.MAX_VALUE - 8;
     private static final int PIECE = 1 << 12;
 
@@ -21,46 +21,46 @@ final class ByteWriter {
     private byte[] bytes;
     private int size;
 
-    ByteWriter(int expected) {
+    public ByteWriter(int expected) {
         this(expected, null);
     }
 
     /// @param sink the receiver of all bytes; null to keep them
-    ByteWriter(int expected, @Nullable ByteSink sink) {
+    public ByteWriter(int expected, @Nullable ByteSink sink) {
         this.sink = sink;
         bytes = new byte[Math.max(expected, 16)];
     }
 
     /// Passes the remaining bytes on.
-    void drainTo(ByteSink out) {
+    public void drainTo(ByteSink out) {
         out.take(bytes, 0, size);
         size = 0;
     }
 
-    byte[] toByteArray() {
+    public byte[] toByteArray() {
         return Arrays.copyOf(bytes, size);
     }
 
     /// Like [#toByteArray], but without a copy if the array is full. Nothing may be written afterwards.
-    byte[] finish() {
+    public byte[] finish() {
         return size == bytes.length ? bytes : toByteArray();
     }
 
     /// Leaves room for bytes that are written later.
-    ByteWriter skip(int count) {
+    public ByteWriter skip(int count) {
         room(count);
         size += count;
         return this;
     }
 
-    ByteWriter octet(int value) {
+    public ByteWriter octet(int value) {
         room(1);
         bytes[size++] = (byte) value;
         return this;
     }
 
     /// An unsigned number.
-    ByteWriter number(long value) {
+    public ByteWriter number(long value) {
         room(10);
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
@@ -71,20 +71,20 @@ final class ByteWriter {
         return this;
     }
 
-    ByteWriter flag(boolean value) {
+    public ByteWriter flag(boolean value) {
         return octet(value ? 1 : 0);
     }
 
-    ByteWriter string(String text) {
+    public ByteWriter string(String text) {
         return bytes(Utf8.encode(text));
     }
 
-    ByteWriter bytes(byte[] encoded) {
+    public ByteWriter bytes(byte[] encoded) {
         return bytes(encoded, SPARE);
     }
 
     /// Like [#bytes], for bytes that usually end the data, so that [#finish] needs no copy.
-    ByteWriter lastBytes(byte[] encoded) {
+    public ByteWriter lastBytes(byte[] encoded) {
         return bytes(encoded, 0);
     }
 
@@ -96,20 +96,20 @@ final class ByteWriter {
         return this;
     }
 
-    ByteWriter instant(Instant instant) {
+    public ByteWriter instant(Instant instant) {
         return signed(instant.getEpochSecond()).number(instant.getNano());
     }
 
-    ByteWriter optionalInstant(@Nullable Instant instant) {
+    public ByteWriter optionalInstant(@Nullable Instant instant) {
         return instant == null ? flag(false) : flag(true).instant(instant);
     }
 
     /// A number with its sign in the lowest bit, so that small negative ones stay short.
-    ByteWriter signed(long value) {
+    public ByteWriter signed(long value) {
         return number((value << 1) ^ (value >> 63));
     }
 
-    <T> ByteWriter list(List<T> items, BiConsumer<ByteWriter, T> write) {
+    public <T> ByteWriter list(List<T> items, BiConsumer<ByteWriter, T> write) {
         number(items.size());
         items.forEach(item -> write.accept(this, item));
         return this;

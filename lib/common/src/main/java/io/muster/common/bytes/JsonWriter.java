@@ -1,4 +1,4 @@
-package io.muster.keyspace.wire;
+package io.muster.common.bytes;
 
 import java.time.Instant;
 import java.time.ZoneOffset;

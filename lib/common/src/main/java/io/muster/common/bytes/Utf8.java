@@ -1,4 +1,4 @@
-package io.muster.keyspace.wire;
+package io.muster.common.bytes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 /// comparing them must still work.
 ///
 /// Each byte that is not part of valid UTF-8 is stored as the lone surrogate U+DC00 + byte, which valid text
-/// never contains. Encoding turns it back into that byte. [EventJson] writes it as the six characters
+/// never contains. Encoding turns it back into that byte. [JsonWriter] writes it as the six characters
 /// `\ufffd`, as Go does.
 public final class Utf8 {
     private static final char BYTE_BASE = 0xDC00;

@@ -1,4 +1,4 @@
-package io.muster.keyspace.wire;
+package io.muster.common.bytes;
 
 /// A receiver of bytes, piece by piece. Its exceptions pass to the caller unchanged.
 @FunctionalInterface

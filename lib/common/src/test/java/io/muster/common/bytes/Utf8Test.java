@@ -1,4 +1,4 @@
-package io.muster.keyspace.wire;
+package io.muster.common.bytes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
