@@ -23,6 +23,7 @@ import io.muster.grpc.v3.TxnRequest;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.store.Store;
+import io.muster.member.replica.StoredState;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.ResponseMemory;

@@ -14,6 +14,7 @@ import io.muster.keyspace.Read;
 import io.muster.keyspace.store.RestoredIndex;
 import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.keyspace.wire.V3Dump;
+import io.muster.member.replica.StoredState;
 import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccState;
 import io.muster.offline.Backup;

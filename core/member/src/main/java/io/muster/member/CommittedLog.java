@@ -1,5 +1,6 @@
 package io.muster.member;
 
+import io.muster.member.replica.AppliedState;
 import io.muster.storage.LogRecord;
 import io.muster.storage.Storage;
 import java.io.IOException;

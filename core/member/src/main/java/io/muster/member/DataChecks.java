@@ -13,6 +13,7 @@ import io.muster.member.health.DigestLog;
 import io.muster.member.health.Divergence;
 import io.muster.member.health.DivergenceCheck;
 import io.muster.member.health.MemoryScan;
+import io.muster.member.replica.ReplicatedKeyspace;
 import io.muster.storage.Storage;
 import java.nio.ByteBuffer;
 import java.time.Duration;

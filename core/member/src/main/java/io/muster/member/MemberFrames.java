@@ -2,9 +2,14 @@ package io.muster.member;
 
 import io.muster.consensus.FrameKind;
 import io.muster.consensus.RaftEngine;
+import io.muster.member.apply.V3Replica;
 import io.muster.member.health.DiskSpaceWatch;
 import io.muster.member.health.MemoryWatch;
+import io.muster.member.membership.LearnerSync;
+import io.muster.member.membership.RollCall;
 import io.muster.member.repair.RepairFrame;
+import io.muster.member.replica.MemberLinks;
+import io.muster.member.replica.ReplicatedKeyspace;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

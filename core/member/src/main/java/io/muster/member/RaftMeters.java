@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.muster.consensus.MemberRole;
 import io.muster.consensus.RaftEngine;
 import io.muster.host.process.ProcessMeters;
+import io.muster.member.replica.ReplicatedKeyspace;
 import java.util.function.DoubleSupplier;
 
 /// The meters of the group, named `etcd_server_*`. Each value is looked up when the meter is read.

@@ -2,6 +2,7 @@ package io.muster.member;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.host.process.ProcessMeters;
+import io.muster.member.apply.V3Replica;
 import io.muster.member.repair.FileScan;
 import io.muster.member.repair.RepairArbiter;
 import io.muster.member.repair.RepairContext;

@@ -19,6 +19,7 @@ import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.fixture.ManualClock;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.store.LocalKeyspace;
+import io.muster.member.replica.ClientKeyspace;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -9,6 +9,8 @@ import io.muster.keyspace.store.Store;
 import io.muster.member.health.DiskSpaceWatch;
 import io.muster.member.health.Heap;
 import io.muster.member.health.MemoryWatch;
+import io.muster.member.replica.LogClock;
+import io.muster.member.replica.ReplicatedKeyspace;
 import io.muster.storage.Storage;
 import java.nio.ByteBuffer;
 import java.time.Duration;

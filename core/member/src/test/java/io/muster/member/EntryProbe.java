@@ -5,6 +5,7 @@ import io.muster.grpc.log.V3Command;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
+import io.muster.member.replica.EntrySplitter;
 import io.muster.member.v3.V3Entry;
 import java.time.Instant;
 import java.util.List;

@@ -15,6 +15,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.member.cluster.Membership;
+import io.muster.member.replica.StoredState;
 import io.muster.member.v3.StoreBytes;
 import io.muster.storage.Directories;
 import io.muster.storage.MemberIdentity;

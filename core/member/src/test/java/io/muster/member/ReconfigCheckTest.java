@@ -15,6 +15,7 @@ import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
+import io.muster.member.replica.ReconfigCheck;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

@@ -14,6 +14,8 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.Read.Consistency;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberVerdict;
+import io.muster.member.replica.ReplicatedKeyspace;
+import io.muster.member.replica.StoredState;
 import io.muster.storage.DataDir;
 import io.muster.storage.MemberIdentity;
 import java.io.IOException;

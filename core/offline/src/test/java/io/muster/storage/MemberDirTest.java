@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.store.StoreImage;
-import io.muster.member.StoredState;
+import io.muster.member.replica.StoredState;
 import io.muster.offline.Backup;
 import io.muster.testing.OldData;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.muster.member.StoredState;
+import io.muster.member.replica.StoredState;
 import io.muster.offline.etcd.EtcdOrigin;
 import io.muster.offline.etcd.Takeover;
 import io.muster.testing.OldData;

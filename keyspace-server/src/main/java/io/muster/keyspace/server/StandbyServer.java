@@ -11,7 +11,7 @@ import io.muster.keyspace.server.join.PlaceSearch;
 import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.keyspace.server.v04.MachineStandby;
 import io.muster.keyspace.wire.Diagnosis.Problem;
-import io.muster.member.Machine;
+import io.muster.member.replica.Machine;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

@@ -1,7 +1,7 @@
 package io.muster.backup.format;
 
-import io.muster.member.AppliedState;
-import io.muster.member.LogReplay;
+import io.muster.member.replica.AppliedState;
+import io.muster.member.replica.LogReplay;
 import io.muster.member.v3.V3Snapshot;
 
 /// Figures of the cluster's state after an entry, which a restore must reproduce.

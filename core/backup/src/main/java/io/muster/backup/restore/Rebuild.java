@@ -13,7 +13,7 @@ import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.keyspace.wire.V3Dump;
 import io.muster.keyspace.wire.V3Mark;
-import io.muster.member.LogReplay;
+import io.muster.member.replica.LogReplay;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.disk.RocksDirectory;

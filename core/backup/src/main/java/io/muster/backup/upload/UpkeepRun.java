@@ -7,7 +7,7 @@ import io.muster.backup.format.Head;
 import io.muster.backup.format.StateCheck;
 import io.muster.backup.format.Timeline;
 import io.muster.backup.upload.BackupHealth.Job;
-import io.muster.member.AppliedState;
+import io.muster.member.replica.AppliedState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

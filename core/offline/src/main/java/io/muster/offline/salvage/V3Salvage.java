@@ -3,7 +3,7 @@ package io.muster.offline.salvage;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.muster.grpc.log.V3Command;
-import io.muster.member.LogWalk;
+import io.muster.member.replica.LogWalk;
 import io.muster.member.v3.V3Data;
 import io.muster.member.v3.V3Disk;
 import io.muster.mvcc.MvccState;

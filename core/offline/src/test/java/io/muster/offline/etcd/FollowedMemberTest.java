@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
-import io.muster.member.StoredState;
+import io.muster.member.replica.StoredState;
 import io.muster.storage.DataDir;
 import io.muster.storage.DataSettings;
 import io.muster.storage.Retention;

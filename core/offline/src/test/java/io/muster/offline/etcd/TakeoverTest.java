@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.StoreImage;
-import io.muster.member.StoredState;
+import io.muster.member.replica.StoredState;
 import io.muster.offline.Backup;
 import io.muster.offline.NewCluster;
 import io.muster.storage.DataDir;

@@ -4,9 +4,9 @@ import io.muster.api.Dialect;
 import io.muster.common.etcd.Flag;
 import io.muster.common.flags.Durations;
 import io.muster.keyspace.membership.ClusterRecord;
-import io.muster.member.RaftSettings;
-import io.muster.member.ReconfigCheck;
 import io.muster.member.health.CheckSettings;
+import io.muster.member.replica.RaftSettings;
+import io.muster.member.replica.ReconfigCheck;
 import java.time.Duration;
 import java.util.function.Consumer;
 

@@ -7,7 +7,7 @@ import io.muster.http.server.ServerUrl;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.proxy.ProxySettings;
-import io.muster.member.RaftSettings;
+import io.muster.member.replica.RaftSettings;
 import io.muster.member.v3.V3Settings;
 import io.muster.storage.DataSettings;
 import java.nio.file.Path;

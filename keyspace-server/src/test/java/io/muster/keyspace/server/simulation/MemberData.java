@@ -5,7 +5,7 @@ import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.RepairGrant;
 import io.muster.keyspace.store.RestoredIndex;
 import io.muster.member.MemoryV3Disk;
-import io.muster.member.StoredState;
+import io.muster.member.replica.StoredState;
 import io.muster.mvcc.backend.MemoryBackend;
 import io.muster.storage.History;
 import io.muster.storage.LogRecord;

@@ -159,11 +159,11 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "mixed-histories",
                     "Members of different histories replicate to each other.",
-                    Mutation.returns("member.HistoryClaim", "sharesHistoryWith", 1)),
+                    Mutation.returns("member.history.HistoryClaim", "sharesHistoryWith", 1)),
             bug(
                     "open-split",
                     "The side that a forced start has left behind keeps accepting writes.",
-                    Mutation.returns("member.Side", "competesWith", 0)),
+                    Mutation.returns("member.history.Side", "competesWith", 0)),
             bug(
                     "obeyed-contradiction",
                     "A committed entry is replaced without a word.",

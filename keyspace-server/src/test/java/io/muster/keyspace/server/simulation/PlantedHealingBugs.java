@@ -13,14 +13,14 @@ final class PlantedHealingBugs {
                 bug(
                         "early-vote",
                         "A successor gets its vote while its predecessor is still a voter.",
-                        Mutation.returns("member.Succession", "holdsBack", 0)),
+                        Mutation.returns("member.membership.Succession", "holdsBack", 0)),
                 bug(
                         "early-removal",
                         "A member is removed before its successor has caught up.",
-                        Mutation.returns("member.Succession", "isReady", 1)),
+                        Mutation.returns("member.membership.Succession", "isReady", 1)),
                 bug(
                         "imagined-absence",
                         "The leader takes members that respond for absent.",
-                        Mutation.returns("member.Absences", "isUnreachable", 1)));
+                        Mutation.returns("member.membership.Absences", "isUnreachable", 1)));
     }
 }

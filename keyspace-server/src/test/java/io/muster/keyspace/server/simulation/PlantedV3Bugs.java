@@ -24,7 +24,7 @@ final class PlantedV3Bugs {
                 bug(
                         "v3-early-reads",
                         "Linearizable ranges do not wait until the store has applied the committed entries.",
-                        Mutation.fieldIsZero("member.V3Applier", "await", "lastQueued")),
+                        Mutation.fieldIsZero("member.apply.V3Applier", "await", "lastQueued")),
                 bug(
                         "v3-blind-compare",
                         "Every comparison of a transaction holds.",

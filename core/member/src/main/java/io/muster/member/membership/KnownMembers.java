@@ -1,0 +1,157 @@
+package io.muster.member.membership;
+
+import io.muster.consensus.Group;
+import io.muster.keyspace.CommandOutcome;
+import io.muster.keyspace.Keyspace;
+import io.muster.keyspace.access.Access;
+import io.muster.keyspace.membership.ClusterMembers;
+import io.muster.keyspace.membership.MemberChange;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.store.Store;
+import io.muster.member.peer.ClusterView;
+import io.muster.member.peer.MemberFigures;
+import io.muster.storage.MemberIdentity;
+import io.muster.storage.PendingAddresses;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// The members as this member knows them. The keyspace is more recent than the data directory, which holds
+/// the members at the first start.
+public final class KnownMembers implements ClusterView {
+    private final MemberIdentity identity;
+    private final int supportedVersion;
+    private final Store store;
+    private final Supplier<Group> group;
+    private final Keyspace keyspace;
+    private final LongSupplier leaderId;
+    private final Function<MemberChange, CompletableFuture<CommandOutcome>> change;
+    private final Supplier<MemberFigures> figures;
+    private final Supplier<PendingAddresses> addresses;
+    private final BooleanSupplier leavingOthers;
+    private final CompletableFuture<Void> gone = new CompletableFuture<>();
+    private volatile Function<String, Optional<String>> sides = _ -> Optional.empty();
+
+    KnownMembers(
+            MemberIdentity identity,
+            int supportedVersion,
+            Store store,
+            Supplier<Group> group,
+            Keyspace keyspace,
+            LongSupplier leaderId,
+            Function<MemberChange, CompletableFuture<CommandOutcome>> change,
+            Supplier<MemberFigures> figures,
+            Supplier<PendingAddresses> addresses,
+            BooleanSupplier leavingOthers) {
+        this.leavingOthers = leavingOthers;
+        this.addresses = addresses;
+        this.figures = figures;
+        this.keyspace = keyspace;
+        this.leaderId = leaderId;
+        this.change = change;
+        this.identity = identity;
+        this.supportedVersion = supportedVersion;
+        this.store = store;
+        this.group = group;
+    }
+
+    @Override
+    public List<MemberInfo> members() {
+        ClusterMembers stored = store.members();
+        Map<Long, MemberInfo> members = new TreeMap<>(Long::compareUnsigned);
+        for (MemberInfo known : born()) {
+            if (!stored.removed().contains(known.id())) {
+                members.put(known.id(), known);
+            }
+        }
+        members.putAll(stored.present());
+        return List.copyOf(members.values());
+    }
+
+    @Override
+    public List<String> peerUrls(long id) {
+        return addresses.get().of(id).orElseGet(() -> ClusterView.super.peerUrls(id));
+    }
+
+    /// The members at this member's first start. They have no names, because a member without a name counts
+    /// as not started.
+    List<MemberInfo> born() {
+        return identity.members().stream()
+                .map(member -> new MemberInfo(member.id(), "", member.peerUrls(), List.of()))
+                .toList();
+    }
+
+    @Override
+    public List<Long> founders() {
+        return identity.founders();
+    }
+
+    @Override
+    public boolean isGone(long id) {
+        return store.members().removed().contains(id) && !group.get().members().contains(id);
+    }
+
+    @Override
+    public void thisMemberIsGone() {
+        // Until it has applied its recovery, a survivor calls its former peers, which may have been recovered too.
+        if (!leavingOthers.getAsBoolean()) {
+            gone.complete(null);
+        }
+    }
+
+    /// Sets what responds to [#compareSides], which itself needs the members.
+    public void compareSidesWith(Function<String, Optional<String>> responder) {
+        sides = responder;
+    }
+
+    @Override
+    public Optional<String> compareSides(String statement) {
+        return sides.apply(statement);
+    }
+
+    @Override
+    public int version() {
+        return store.cluster().version();
+    }
+
+    @Override
+    public int supportedVersion() {
+        return supportedVersion;
+    }
+
+    @Override
+    public Keyspace keyspace() {
+        return keyspace;
+    }
+
+    @Override
+    public Access access() {
+        return store.access();
+    }
+
+    @Override
+    public long leaderId() {
+        return leaderId.getAsLong();
+    }
+
+    @Override
+    public MemberFigures figures() {
+        return figures.get();
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> change(MemberChange asked) {
+        return change.apply(asked);
+    }
+
+    /// Completes when this member has been removed and the Raft group has dropped it.
+    public CompletableFuture<Void> gone() {
+        return gone;
+    }
+}

@@ -1,0 +1,32 @@
+package io.muster.member.replica;
+
+import io.muster.member.cluster.Membership;
+import io.muster.member.peer.PeerPort;
+import io.muster.storage.DataSettings;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+
+/// The settings of a [io.muster.member.Member].
+///
+/// @param forceNewCluster whether to continue alone with the existing data, without the other members
+/// @param clock the source of the leader's time stamps
+/// @param written what this process has written into the data directory; null when it has written nothing
+public record MemberSettings(
+        Membership membership,
+        DataSettings data,
+        RaftSettings raft,
+        PeerPort peerPort,
+        boolean forceNewCluster,
+        InstantSource clock,
+        @Nullable WrittenState written) {
+    /// The settings of a member that was not prepared by this process.
+    public MemberSettings(
+            Membership membership,
+            DataSettings data,
+            RaftSettings raft,
+            PeerPort peerPort,
+            boolean forceNewCluster,
+            InstantSource clock) {
+        this(membership, data, raft, peerPort, forceNewCluster, clock, null);
+    }
+}
