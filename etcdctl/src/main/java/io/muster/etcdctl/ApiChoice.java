@@ -1,7 +1,6 @@
 package io.muster.etcdctl;
 
 import io.muster.client.CommandFailure;
-import io.muster.client.ExitCode;
 import io.muster.etcdctl.ApiProbe.Lookup;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.etcdctl.v3.KeyLookup;
@@ -47,15 +46,15 @@ record ApiChoice(Subcommand command, V3Line v3) {
         return probe.suggestsV3() || (command instanceof AccessSubcommand && managesV3(probe.useWithUsers()));
     }
 
-    /// Runs a line for which [#isV3] is false.
-    ExitCode performV2(Session session, ApiProbe probe) throws CommandFailure, InterruptedException {
+    /// The target of a line for which [#isV3] is false.
+    Target v2OrBoth(Session session, ApiProbe probe) throws CommandFailure, InterruptedException {
         if (command instanceof Subcommand.Watch watch
                 && !v3.hasV2Credentials()
                 && (probe.isExact() || probe.use().usesV3())
                 && probe.inV2(read(watch), true) == Lookup.MISSING) {
-            return session.watchBoth(watch.follow(), probe, v3);
+            return new Target.Both(session, watch.follow(), probe, v3);
         }
-        return session.performAsV2(command);
+        return new Target.V2(session, command);
     }
 
     // For a key that neither API has, v3 reports success. That would mislead a v2 script.

@@ -28,17 +28,17 @@ final class SecretVerbs {
                 RotateCommand.command());
     }
 
-    /// Runs a command of these groups with the options and variables of v2.
-    static ExitCode run(List<String> v2Options, List<String> words, Map<String, String> env, Terminal terminal)
-            throws CommandFailure, InterruptedException {
+    /// A command of these groups, with the options and variables of v2.
+    static Target target(List<String> v2Options, List<String> words, Map<String, String> env, Terminal terminal)
+            throws CommandFailure {
         try {
             Arguments globals = Arguments.leading(GlobalOptions.FLAGS, v2Options);
             List<String> line = new ArrayList<>(words);
             if (globals.isGiven(SecretFileFlag.FLAG)) {
                 line.addFirst("--cluster-secret-file=" + globals.text(SecretFileFlag.FLAG));
             }
-            return V3Verbs.program(terminal, new V3Host(GlobalOptions.asV3Variables(globals, env), terminal, false))
-                    .run(line);
+            V3Host host = new V3Host(GlobalOptions.asV3Variables(globals, env), terminal, false);
+            return new Target.V3(V3Verbs.program(terminal, host), line);
         } catch (Arguments.BadFlag e) {
             throw Invocation.usage(String.valueOf(e.getMessage()));
         }

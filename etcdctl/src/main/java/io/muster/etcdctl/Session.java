@@ -37,24 +37,25 @@ final class Session {
                         : Cluster.Trace.NONE);
     }
 
-    ExitCode perform(Subcommand subcommand) throws CommandFailure, InterruptedException {
+    /// The last step of [Router#choose], for a valid v2 line. It also syncs the endpoints if the line stays v2.
+    Target choose(Subcommand subcommand) throws CommandFailure, InterruptedException {
         if (!options.sync() || !subcommand.wantsAllMembers()) {
             debug("Cluster-Endpoints: ", ", ", "");
-            return performAsV2(subcommand);
+            return new Target.V2(this, subcommand);
         }
         debug("start to sync cluster using endpoints(", ",", ")");
         HttpResponse members = askMembers(subcommand.retryEnd(options.totalTimeout()));
         if (v3 == null || v3.hasV2Option()) {
             sync(members);
-            return performAsV2(subcommand);
+            return new Target.V2(this, subcommand);
         }
         ApiChoice choice = new ApiChoice(subcommand, v3);
         ApiProbe probe = new ApiProbe(cluster, members);
         if (choice.isV3(probe)) {
-            return v3.run(subcommand, probe.demandsV3());
+            return new Target.V3Form(v3, subcommand, probe.demandsV3());
         }
         sync(members);
-        return choice.performV2(this, probe);
+        return choice.v2OrBoth(this, probe);
     }
 
     ExitCode performAsV2(Subcommand subcommand) throws CommandFailure, InterruptedException {
@@ -63,7 +64,7 @@ final class Session {
                 : subcommand.perform(this);
     }
 
-    /// Whether [#perform] would run the command as v3.
+    /// Whether [#choose] would choose v3.
     boolean choosesV3(Subcommand subcommand) throws CommandFailure, InterruptedException {
         return v3 != null && new ApiChoice(subcommand, v3).isV3(ApiProbe.of(cluster));
     }
