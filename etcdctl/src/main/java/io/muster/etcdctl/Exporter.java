@@ -8,6 +8,7 @@ import io.muster.client.HttpRequest;
 import io.muster.client.socket.HttpResponse;
 import io.muster.common.bytes.Utf8;
 import io.muster.common.os.Reason;
+import io.muster.common.os.ReplacedFile;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
 import io.muster.keyspace.Read;

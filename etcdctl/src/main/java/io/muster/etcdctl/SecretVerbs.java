@@ -5,6 +5,7 @@ import io.muster.client.ExitCode;
 import io.muster.client.SecretFileFlag;
 import io.muster.common.etcd.ClusterSecret;
 import io.muster.common.flags.Arguments;
+import io.muster.etcdctl.secret.RotateCommand;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.etcdctl.v3.V3Command;
 import java.security.SecureRandom;

@@ -2,6 +2,7 @@ package io.muster.etcdctl;
 
 import io.muster.client.ExitCode;
 import io.muster.common.flags.Flag;
+import io.muster.etcdctl.cert.CertVerbs;
 import io.muster.etcdctl.v3.SecretOption;
 import io.muster.etcdctl.v3.StandardCommands;
 import io.muster.etcdctl.v3.V3Command;

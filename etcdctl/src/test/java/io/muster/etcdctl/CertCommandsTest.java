@@ -15,6 +15,7 @@ import io.muster.common.secret.SecretRing;
 import io.muster.common.tls.Pem;
 import io.muster.common.tls.UnusableTls;
 import io.muster.etcdctl.SecureMembers.Place;
+import io.muster.etcdctl.cert.CertDirectory;
 import io.muster.offline.Backup;
 import io.muster.testing.Ports;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.muster.etcdctl;
+package io.muster.etcdctl.cert;
 
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;

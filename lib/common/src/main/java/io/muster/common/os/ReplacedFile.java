@@ -1,4 +1,4 @@
-package io.muster.etcdctl;
+package io.muster.common.os;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
@@ -11,15 +11,20 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /// Writes a file so that a full disk leaves its previous content intact. A new file is private to its owner.
-final class ReplacedFile {
+public final class ReplacedFile {
+    private static final FileAttribute<?> FOR_OWNER_ALONE =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(DurableFile.OWNER_ONLY));
+
     private ReplacedFile() {}
 
-    static void write(Path file, byte[] content) throws IOException {
+    public static void write(Path file, byte[] content) throws IOException {
         boolean exists = Files.exists(file);
         Path target = exists && Files.isRegularFile(file) ? file.toRealPath() : file.toAbsolutePath();
         Path directory = target.getParent();
@@ -60,8 +65,7 @@ final class ReplacedFile {
     }
 
     private static void overwrite(Path file, byte[] content) throws IOException {
-        try (FileChannel channel =
-                FileChannel.open(file, Set.of(CREATE, TRUNCATE_EXISTING, WRITE), SnapshotCommands.FOR_OWNER_ALONE)) {
+        try (FileChannel channel = FileChannel.open(file, Set.of(CREATE, TRUNCATE_EXISTING, WRITE), FOR_OWNER_ALONE)) {
             ByteBuffer bytes = ByteBuffer.wrap(content);
             while (bytes.hasRemaining()) {
                 channel.write(bytes);

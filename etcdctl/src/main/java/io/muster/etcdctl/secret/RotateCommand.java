@@ -1,7 +1,7 @@
-package io.muster.etcdctl;
+package io.muster.etcdctl.secret;
 
-import static io.muster.etcdctl.RotatingCluster.failure;
-import static io.muster.etcdctl.RotatingCluster.label;
+import static io.muster.etcdctl.secret.RotatingCluster.failure;
+import static io.muster.etcdctl.secret.RotatingCluster.label;
 
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
@@ -12,7 +12,7 @@ import io.muster.common.secret.Rotation;
 import io.muster.common.secret.Rotation.Stage;
 import io.muster.common.secret.RotationFile;
 import io.muster.common.secret.SecretRing;
-import io.muster.etcdctl.RotatingCluster.Surveyed;
+import io.muster.etcdctl.secret.RotatingCluster.Surveyed;
 import io.muster.etcdctl.v3.HolderClient;
 import io.muster.etcdctl.v3.Host;
 import io.muster.etcdctl.v3.Invocation;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 
 /// `secret rotate`. It keeps no state but the secret files, so any run continues where another has stopped. The
 /// operator's file takes each step last, because it may be a member's, which must wait for its turn.
-final class RotateCommand {
+public final class RotateCommand {
     private static final Flag FINISH =
             Flag.toggle("finish", "drop the old secret; confirms that user-data and applications have the new one");
     private static final Flag ABORT = Flag.toggle("abort", "drop the new secret instead");
@@ -52,7 +52,7 @@ final class RotateCommand {
         this.cluster = new RotatingCluster(client);
     }
 
-    static V3Command command() {
+    public static V3Command command() {
         return V3Command.leaf(
                         "rotate",
                         "add a new cluster secret on all servers; then --finish drops the old one",

@@ -1,4 +1,4 @@
-package io.muster.etcdctl;
+package io.muster.etcdctl.cert;
 
 import io.muster.client.CommandFailure;
 import io.muster.common.etcd.ClusterSecret;
@@ -7,6 +7,7 @@ import io.muster.common.secret.Rotation.Stage;
 import io.muster.common.secret.RotationFile;
 import io.muster.common.secret.SecretFile;
 import io.muster.common.secret.SecretRing;
+import io.muster.etcdctl.secret.RotatingCluster;
 import io.muster.etcdctl.v3.HolderClient;
 import java.util.ArrayList;
 import java.util.List;

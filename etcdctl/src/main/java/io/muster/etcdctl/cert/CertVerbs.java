@@ -1,4 +1,4 @@
-package io.muster.etcdctl;
+package io.muster.etcdctl.cert;
 
 import io.muster.client.CommandFailure;
 import io.muster.client.Endpoint;
@@ -20,12 +20,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// The group `cert`, and what its commands share.
-final class CertVerbs {
+public final class CertVerbs {
 
     private CertVerbs() {}
 
     // Method references would load the last two commands for every v3 line.
-    static V3Command group() {
+    public static V3Command group() {
         return V3Command.group(
                 "cert",
                 "issue, renew and revoke client certificates of a cluster secret",

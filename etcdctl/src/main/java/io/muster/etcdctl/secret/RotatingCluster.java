@@ -1,4 +1,4 @@
-package io.muster.etcdctl;
+package io.muster.etcdctl.secret;
 
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The members and proxies of a cluster, as `secret rotate` sees and changes them.
-final class RotatingCluster {
+public final class RotatingCluster {
     // Proxies poll every second.
     private static final Duration PROXY_ROUND = Duration.ofSeconds(3);
     private static final Duration PROXY_SILENCE = Duration.ofSeconds(10);
@@ -39,13 +39,13 @@ final class RotatingCluster {
     private final HolderClient client;
     private List<Surveyed> members = List.of();
 
-    record Surveyed(MemberInfo info, RotationReport report) {
-        Rotation state() {
+    public record Surveyed(MemberInfo info, RotationReport report) {
+        public Rotation state() {
             return report.state();
         }
     }
 
-    record Unreached(MemberInfo info, String cause) {
+    public record Unreached(MemberInfo info, String cause) {
         boolean isJoining() {
             return info.clientUrls().isEmpty();
         }
@@ -58,14 +58,14 @@ final class RotatingCluster {
         }
     }
 
-    record Answers(List<Surveyed> reached, List<Unreached> failed) {}
+    public record Answers(List<Surveyed> reached, List<Unreached> failed) {}
 
-    RotatingCluster(HolderClient client) {
+    public RotatingCluster(HolderClient client) {
         this.client = client;
     }
 
     /// Reads the member list, and asks every member once.
-    Answers askAll() throws CommandFailure {
+    public Answers askAll() throws CommandFailure {
         Roster roster = read(client.post(RotationProtocol.MEMBERS, json(new RotationQuery(0))), Roster.class);
         List<Surveyed> found = new ArrayList<>();
         List<Unreached> failed = new ArrayList<>();

@@ -1,7 +1,8 @@
-package io.muster.etcdctl;
+package io.muster.etcdctl.cert;
 
 import io.muster.client.CommandFailure;
 import io.muster.common.os.DurableFile;
+import io.muster.common.os.ReplacedFile;
 import io.muster.common.secret.CertifiedClient;
 import io.muster.common.tls.DerivedCaName;
 import io.muster.common.tls.Pem;
@@ -25,7 +26,7 @@ import java.util.stream.Collectors;
 
 /// The directory of a client's certificate, locked against other `cert` commands. Replaced files keep their owner,
 /// group and mode.
-final class CertDirectory implements AutoCloseable {
+public final class CertDirectory implements AutoCloseable {
 
     static final String PKCS12_FILE = "client.p12";
 
@@ -56,7 +57,7 @@ final class CertDirectory implements AutoCloseable {
     }
 
     /// Also completes a replacement that was interrupted between its two renames.
-    static CertDirectory open(Path directory) throws IOException, CommandFailure {
+    public static CertDirectory open(Path directory) throws IOException, CommandFailure {
         var opened = new CertDirectory(directory);
         try {
             if (opened.lock.tryLock() == null) {
@@ -105,7 +106,7 @@ final class CertDirectory implements AutoCloseable {
         }
     }
 
-    void write(TlsIdentity identity) throws IOException {
+    public void write(TlsIdentity identity) throws IOException {
         stage(key, Pem.text(identity.key()), DurableFile.OWNER_ONLY);
         stage(certificate, Pem.text(identity.certificate()), PUBLIC);
         writeCas(identity);
