@@ -10,11 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.cluster.Feature;
 import io.muster.discovery.LocalNodes.Place;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.MembershipOutcome;
 import io.muster.keyspace.membership.MemberChange;
-import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.keyspace.server.KeyspaceServer;
 import io.muster.keyspace.server.StandbyServer;
@@ -163,7 +163,8 @@ class SelfHealingTest {
         }
         awaitVoters(members.getFirst(), places.stream().map(Place::name).toArray(String[]::new));
         Eventually.await("the cluster version", () -> members.stream()
-                .allMatch(member -> member.view().cluster().version() >= MemberPlan.CLUSTER_VERSION));
+                .allMatch(member ->
+                        Feature.MEMBER_PLAN.isIn(member.view().cluster().version())));
         return members;
     }
 

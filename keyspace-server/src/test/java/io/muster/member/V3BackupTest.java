@@ -9,13 +9,13 @@ import static io.muster.member.V3Writes.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.cluster.Feature;
 import io.muster.common.tls.Digests;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.store.RestoredIndex;
 import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.keyspace.wire.V3Dump;
 import io.muster.member.replica.StoredState;
-import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccState;
 import io.muster.offline.Backup;
 import io.muster.storage.DataDir;
@@ -83,7 +83,8 @@ class V3BackupTest {
         try (TestCluster cluster = TestCluster.startStable(root, 1)) {
             fill(cluster.member(1), "k", 3);
             // The forced start goes by the version on disk.
-            assertTrue(DataDir.inspect(cluster.dataDir(1)).orElseThrow().clusterVersion() >= V3Log.CLUSTER_VERSION);
+            assertTrue(Feature.V3_API.isIn(
+                    DataDir.inspect(cluster.dataDir(1)).orElseThrow().clusterVersion()));
             cluster.stop(1);
             cluster.startAlone(1);
             assertContinuesAfter(1000, cluster);

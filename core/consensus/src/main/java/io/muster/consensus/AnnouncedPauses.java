@@ -1,6 +1,7 @@
 package io.muster.consensus;
 
 import io.microraft.RaftEndpoint;
+import io.muster.common.cluster.Feature;
 import io.muster.host.loop.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -12,7 +13,6 @@ import java.util.function.BooleanSupplier;
 /// member stops its engine's clock, and the others count it as alive. That commits no entry and confirms no read.
 /// May be used from any thread.
 public final class AnnouncedPauses {
-    private static final int CLUSTER_VERSION = 4;
     // The member's machine may fail during the pause.
     private static final int MAX_ELECTION_TIMEOUTS = 10;
 
@@ -111,7 +111,7 @@ public final class AnnouncedPauses {
         for (RaftEndpoint member :
                 AbsentVoter.without(node.node().getCommittedMembers().getMembers())) {
             long id = MemberEndpoint.idOf(member);
-            if (!member.equals(node.self()) && outbox.versionOf(id) >= CLUSTER_VERSION) {
+            if (!member.equals(node.self()) && Feature.ANNOUNCED_PAUSES.isIn(outbox.versionOf(id))) {
                 outbox.send(
                         id,
                         Outbox.newFrame(6)

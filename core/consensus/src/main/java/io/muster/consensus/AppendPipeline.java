@@ -4,6 +4,7 @@ import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.RaftMessage;
+import io.muster.common.cluster.Feature;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -21,8 +22,6 @@ final class AppendPipeline {
     private static final long MAX_BYTES = 1 << 20;
     // Rounds of reads are repeated for as long as a follower is down.
     private static final int MAX_REQUESTS = 64;
-    // Earlier releases lack the MessageInbox, so a slow disk would fsync each request.
-    private static final int CLUSTER_VERSION = 4;
 
     private final EngineNode node;
     private final Outbox outbox;
@@ -119,7 +118,9 @@ final class AppendPipeline {
             window.sentAhead = false;
             node.resumeAfter(follower, node.matchIndex(follower));
         }
-        if (window.requests.isEmpty() || window.depth.additional() == 0 || outbox.versionOf(to) < CLUSTER_VERSION) {
+        if (window.requests.isEmpty()
+                || window.depth.additional() == 0
+                || !Feature.PIPELINED_APPENDS.isIn(outbox.versionOf(to))) {
             return;
         }
         long end = window.requests.getLast().lastIndex;

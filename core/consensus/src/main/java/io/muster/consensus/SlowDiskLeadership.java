@@ -1,6 +1,7 @@
 package io.muster.consensus;
 
 import io.microraft.RaftEndpoint;
+import io.muster.common.cluster.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,6 @@ final class SlowDiskLeadership {
     private static final int DEFERRED_ELECTIONS = 3;
     // The leader refuses writes during an attempt.
     private static final int RETRY_ELECTIONS = 5;
-    private static final int REPORTING_VERSION = 4;
 
     private final EngineNode node;
     private final EngineClock clock;
@@ -67,7 +67,7 @@ final class SlowDiskLeadership {
         Duration delay = replica.applyDelay();
         if (delay.compareTo(settings.election().dividedBy(2)) > 0) {
             others().stream()
-                    .filter(member -> outbox.versionOf(member) >= REPORTING_VERSION)
+                    .filter(member -> Feature.APPLY_DELAY_REPORTS.isIn(outbox.versionOf(member)))
                     .forEach(member -> outbox.send(
                             member,
                             Outbox.newFrame(9)

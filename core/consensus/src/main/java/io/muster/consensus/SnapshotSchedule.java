@@ -1,6 +1,6 @@
 package io.muster.consensus;
 
-import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.common.cluster.Feature;
 import io.muster.storage.DamagedSnapshot;
 import io.muster.storage.Snapshot;
 import io.muster.storage.SnapshotContent;
@@ -126,7 +126,7 @@ final class SnapshotSchedule {
         EngineSizes sizes = settings.sizes();
         long bytes = machine.appliedBytes() - bytesAtSnapshot;
         // A version 1 build may still open this directory, and it loads the log after the snapshot onto the heap.
-        boolean paced = replica.clusterVersion() > ClusterRecord.FIRST_VERSION;
+        boolean paced = Feature.PACED_SNAPSHOTS.isIn(replica.clusterVersion());
         if (index % settings.snapshotEntries() == 0
                 && (!paced || bytes >= stateBytes || stateBytes <= sizes.snapshotBytes() / SMALL_SHARE)) {
             return true;

@@ -6,6 +6,7 @@ import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.RaftMessage;
+import io.muster.common.cluster.Feature;
 import io.muster.common.os.Reason;
 import io.muster.host.loop.Scheduler;
 import io.muster.storage.Storage;
@@ -27,7 +28,6 @@ import org.slf4j.LoggerFactory;
 /// for all cluster versions. From version 4 on, its first parts may be those of a [checkpoint][Checkpoints].
 final class StateTransfer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateTransfer.class);
-    private static final int CHECKPOINT_VERSION = 4;
 
     private final Storage storage;
     private final MessageFilter filter;
@@ -69,7 +69,7 @@ final class StateTransfer implements AutoCloseable {
         this.checkpoints = new Checkpoints(replica, storage, transferring, settings, scheduler::nanoTime);
         this.schedule = new SnapshotSchedule(node, machine, store, replica, saver, checkpoints, settings);
         LongPredicate takesFiles =
-                member -> Math.min(replica.clusterVersion(), versionOf.applyAsInt(member)) >= CHECKPOINT_VERSION;
+                member -> Feature.FILE_TRANSFER.isIn(Math.min(replica.clusterVersion(), versionOf.applyAsInt(member)));
         this.catchUp = new CatchUp(new CatchUpStream.Context(
                 node,
                 store,

@@ -7,6 +7,7 @@ import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.RaftMessage;
+import io.muster.common.cluster.Feature;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.Map;
@@ -21,7 +22,6 @@ import java.util.function.Consumer;
 /// the engine's heartbeats, they carry the commit index and confirm reads. Only the engine's thread sends them, so they
 /// end when a member hangs, even if its earlier bytes keep arriving.
 final class UrgentHeartbeats {
-    private static final int CLUSTER_VERSION = 4;
     // One and a half heartbeat intervals, see [EngineClock].
     private static final long OVERDUE_MILLIS = 1500;
 
@@ -161,7 +161,7 @@ final class UrgentHeartbeats {
     }
 
     private void send(long to, Beat beat) {
-        if (outbox.versionOf(to) >= CLUSTER_VERSION) {
+        if (Feature.URGENT_HEARTBEATS.isIn(outbox.versionOf(to))) {
             outbox.send(to, beat.frame());
         }
     }

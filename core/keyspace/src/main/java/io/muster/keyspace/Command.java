@@ -1,5 +1,6 @@
 package io.muster.keyspace;
 
+import io.muster.common.cluster.Feature;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.membership.Admission;
@@ -8,9 +9,7 @@ import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.RepairGrant;
-import io.muster.keyspace.membership.Revocations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -115,8 +114,8 @@ public sealed interface Command
         @Override
         public int clusterVersion() {
             return switch (change) {
-                case MemberChange.RemoveVoter _ -> 4;
-                case MemberChange.AddLearner _, MemberChange.Promote _ -> 3;
+                case MemberChange.RemoveVoter _ -> Feature.CHECKED_REMOVAL.version();
+                case MemberChange.AddLearner _, MemberChange.Promote _ -> Feature.LEARNERS.version();
                 default -> ClusterRecord.FIRST_VERSION;
             };
         }
@@ -149,7 +148,7 @@ public sealed interface Command
 
         @Override
         public int clusterVersion() {
-            return 2;
+            return Feature.CLUSTER_RECORD.version();
         }
     }
 
@@ -157,7 +156,7 @@ public sealed interface Command
     record BumpIndex() implements Command {
         @Override
         public int clusterVersion() {
-            return 2;
+            return Feature.INDEX_BUMP.version();
         }
     }
 
@@ -166,7 +165,7 @@ public sealed interface Command
     record V3(byte[] encoded) implements Command {
         @Override
         public int clusterVersion() {
-            return 3;
+            return Feature.V3_API.version();
         }
 
         @Override
@@ -186,7 +185,7 @@ public sealed interface Command
     record SetHistory(long id, boolean replace) implements Command {
         @Override
         public int clusterVersion() {
-            return 2;
+            return Feature.HISTORY_ID.version();
         }
     }
 
@@ -195,7 +194,7 @@ public sealed interface Command
     record BeginRepair(RepairGrant grant) implements Command {
         @Override
         public int clusterVersion() {
-            return RepairGrant.CLUSTER_VERSION;
+            return Feature.REPAIR.version();
         }
     }
 
@@ -203,7 +202,7 @@ public sealed interface Command
     record EndRepair(RepairGrant grant) implements Command {
         @Override
         public int clusterVersion() {
-            return RepairGrant.CLUSTER_VERSION;
+            return Feature.REPAIR.version();
         }
     }
 
@@ -211,7 +210,7 @@ public sealed interface Command
     record MergeMode(ClusterMode mode) implements Command {
         @Override
         public int clusterVersion() {
-            return ClusterMode.CLUSTER_VERSION;
+            return Feature.MODE.version();
         }
     }
 
@@ -226,7 +225,7 @@ public sealed interface Command
 
         @Override
         public int clusterVersion() {
-            return MemberPlan.CLUSTER_VERSION;
+            return Feature.MEMBER_PLAN.version();
         }
     }
 
@@ -236,7 +235,7 @@ public sealed interface Command
     record Leave(long id, ChangeMembers removal, int initialSize) implements Command {
         @Override
         public int clusterVersion() {
-            return MemberPlan.CLUSTER_VERSION;
+            return Feature.MEMBER_PLAN.version();
         }
     }
 
@@ -244,7 +243,7 @@ public sealed interface Command
     record RevokeCertificates(String name) implements Command {
         @Override
         public int clusterVersion() {
-            return Revocations.CLUSTER_VERSION;
+            return Feature.REVOCATION.version();
         }
     }
 
@@ -252,7 +251,7 @@ public sealed interface Command
     record SetTokenCredential(String credential) implements Command {
         @Override
         public int clusterVersion() {
-            return MemberPlan.CLUSTER_VERSION;
+            return Feature.MEMBER_PLAN.version();
         }
     }
 }

@@ -321,12 +321,12 @@ public final class Member implements MemberView, AutoCloseable {
         return parts.store.members().removed().contains(id);
     }
 
-    /// Proposes to merge a mode into the cluster's, which needs [ClusterMode#CLUSTER_VERSION].
+    /// Proposes to merge a mode into the cluster's, which needs `Feature.MODE`.
     public CompletableFuture<CommandOutcome> propose(ClusterMode mode) {
         return parts.keyspace.propose(new Command.MergeMode(mode));
     }
 
-    /// Proposes the [ClusterRecord#tokenCredential], which needs [MemberPlan#CLUSTER_VERSION]. The first one stays.
+    /// Proposes the [ClusterRecord#tokenCredential], which needs `Feature.MEMBER_PLAN`. The first one stays.
     public CompletableFuture<CommandOutcome> proposeTokenCredential(String credential) {
         return parts.keyspace.propose(new Command.SetTokenCredential(credential));
     }

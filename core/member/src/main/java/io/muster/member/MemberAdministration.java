@@ -23,7 +23,7 @@ public interface MemberAdministration extends MemberStatus {
     /// The rules for a join, as of what this member has applied.
     JoinRules joinRules();
 
-    /// Adds a member to the place that [#joinRules] have offered. Below [MemberPlan#CLUSTER_VERSION], a replaced member
+    /// Adds a member to the place that [#joinRules] have offered. Without `Feature.MEMBER_PLAN`, a replaced member
     /// is removed first.
     CompletableFuture<CommandOutcome> admit(Admission admission);
 

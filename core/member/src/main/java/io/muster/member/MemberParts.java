@@ -1,6 +1,7 @@
 package io.muster.member;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.AppendMeter;
 import io.muster.consensus.EngineSettings;
 import io.muster.consensus.ForcedGroup;
@@ -43,7 +44,6 @@ import io.muster.member.replica.MemberLinks;
 import io.muster.member.replica.MemberSettings;
 import io.muster.member.replica.RaftSettings;
 import io.muster.member.replica.ReplicatedKeyspace;
-import io.muster.member.v3.V3Log;
 import io.muster.storage.Storage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -133,7 +133,7 @@ final class MemberParts {
                 keyspace,
                 links,
                 patience,
-                this.settings.maxClusterVersion() < V3Log.CLUSTER_VERSION ? 0 : 2 * election.toNanos(),
+                Feature.V3_API.isIn(this.settings.maxClusterVersion()) ? 2 * election.toNanos() : 0,
                 this::raiseForV3,
                 () -> clock.now().plusMillis(state.v3Mark().clockMillis()),
                 new DigestLog(),

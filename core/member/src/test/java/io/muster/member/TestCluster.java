@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.EngineSizes;
 import io.muster.consensus.MemberRole;
 import io.muster.host.loop.Scheduler;
@@ -32,7 +33,6 @@ import io.muster.member.replica.MemberSettings;
 import io.muster.member.replica.RaftSettings;
 import io.muster.member.replica.ReconfigCheck;
 import io.muster.member.v3.V3Disk;
-import io.muster.member.v3.V3Log;
 import io.muster.storage.DataDir;
 import io.muster.storage.DataSettings;
 import io.muster.storage.Disk;
@@ -206,7 +206,9 @@ public final class TestCluster implements AutoCloseable {
 
     /// Adds a learner, once the cluster version allows it, and returns its ID; it is not started.
     public long addLearner(long via) {
-        eventually("the cluster version", () -> member(via).cluster().version() >= V3Log.CLUSTER_VERSION);
+        eventually(
+                "the cluster version",
+                () -> Feature.V3_API.isIn(member(via).cluster().version()));
         return add(via, learner -> new MemberChange.AddLearner(learner, 1));
     }
 

@@ -2,6 +2,7 @@ package io.muster.offline;
 
 import com.google.protobuf.ByteString;
 import io.muster.common.bytes.ByteSink;
+import io.muster.common.cluster.Feature;
 import io.muster.common.tls.Digests;
 import io.muster.grpc.v3.HashKVResponse;
 import io.muster.keyspace.membership.ClusterRecord;
@@ -12,7 +13,6 @@ import io.muster.keyspace.wire.V3Dump;
 import io.muster.member.bolt.BoltNames;
 import io.muster.member.bolt.BoltPages;
 import io.muster.member.bolt.BoltRevision;
-import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.ReplayRows;
 import io.muster.mvcc.api.Result;
@@ -243,7 +243,7 @@ public final class BoltSnapshot implements Closeable {
     public static StoreImage emptyV2() {
         return new Store(Store.DEFAULT_HISTORY_SIZE)
                 .image()
-                .withCluster(new ClusterRecord(V3Log.CLUSTER_VERSION, ClusterRecord.INITIAL.supported(), 0, 0));
+                .withCluster(new ClusterRecord(Feature.V3_API.version(), ClusterRecord.INITIAL.supported(), 0, 0));
     }
 
     /// The etcd that wrote the file. Its TLS rules must continue to apply.

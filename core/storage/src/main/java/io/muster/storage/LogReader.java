@@ -1,6 +1,6 @@
 package io.muster.storage;
 
-import io.muster.keyspace.membership.RepairGrant;
+import io.muster.common.cluster.Feature;
 import io.muster.storage.Disk.OpenFile;
 import io.muster.storage.RecordCodec.Placed;
 import io.muster.storage.WriteAheadLog.ClosedSegment;
@@ -256,7 +256,7 @@ final class LogReader {
 
     private boolean hasPeersForRepair() {
         return files.identity().members().size() > 2
-                && files.identity().clusterVersion() >= RepairGrant.CLUSTER_VERSION;
+                && Feature.REPAIR.isIn(files.identity().clusterVersion());
     }
 
     // A process may be killed, or halt because it could not force its last batch. That batch is then in the

@@ -1,7 +1,7 @@
 package io.muster.storage;
 
+import io.muster.common.cluster.Feature;
 import io.muster.common.os.Reason;
-import io.muster.keyspace.membership.RepairGrant;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -58,7 +58,7 @@ final class MirroredFile {
 
     /// Restores each file from its copy, and each copy from its file. A full disk must not stop the member.
     static void mend(Path member, int clusterVersion) {
-        if (clusterVersion < RepairGrant.CLUSTER_VERSION) {
+        if (!Feature.REPAIR.isIn(clusterVersion)) {
             return;
         }
         for (String name : NAMES) {

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.cluster.Feature;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.membership.RepairGrant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ class DataReplacementTest {
                     LongStream.of(7, 8, 9)
                             .mapToObj(id -> new MemberInfo(id, "m" + id, List.of("http://m" + id), List.of()))
                             .toList())
-            .raisedTo(RepairGrant.CLUSTER_VERSION);
+            .raisedTo(Feature.REPAIR.version());
 
     @TempDir
     private Path root;

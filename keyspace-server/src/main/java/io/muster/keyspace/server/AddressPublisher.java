@@ -1,11 +1,11 @@
 package io.muster.keyspace.server;
 
+import io.muster.common.cluster.Feature;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
 import io.muster.keyspace.server.bootstrap.PublicationSlot;
 import io.muster.keyspace.server.bootstrap.PublicationSlot.Failed;
@@ -101,7 +101,7 @@ final class AddressPublisher implements AutoCloseable {
             while (!closed) {
                 Thread.sleep(TICK);
                 long leader = member.status().leaderId();
-                if (leader == 0 || member.cluster().version() < MemberPlan.CLUSTER_VERSION) {
+                if (leader == 0 || !Feature.MEMBER_PLAN.isIn(member.cluster().version())) {
                     continue;
                 }
                 State now = new State(leader == member.id(), member.members());

@@ -3,6 +3,7 @@ package io.muster.keyspace.server;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.api.Dialect;
 import io.muster.api.Emulation;
+import io.muster.common.cluster.Feature;
 import io.muster.common.os.Reason;
 import io.muster.host.process.StartFailure;
 import io.muster.keyspace.membership.ClusterMode;
@@ -101,7 +102,7 @@ final class MemberMode implements Supplier<Emulation> {
     // The default needs no entry, unless it must soften the flags of another initial member.
     private boolean isNews(ClusterRecord cluster) {
         ClusterMode mode = cluster.mode();
-        return cluster.version() >= ClusterMode.CLUSTER_VERSION
+        return Feature.MODE.isIn(cluster.version())
                 && !mode.merge(own).equals(mode)
                 && !(mode.equals(ClusterMode.UNSET) && own.equals(ClusterMode.DEFAULT));
     }

@@ -3,9 +3,9 @@ package io.muster.keyspace.server;
 import io.muster.api.Emulation;
 import io.muster.api.v2.V2Switch;
 import io.muster.api.v3.call.V3Policy;
+import io.muster.common.cluster.Feature;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.member.MemberStores;
-import io.muster.member.v3.V3Log;
 import io.muster.offline.etcd.EtcdOrigin;
 import io.muster.storage.UnusableDataDir;
 import java.util.Optional;
@@ -19,7 +19,7 @@ record V3Guard(ServerConfig config, Consumer<String> warnings) implements Consum
 
     /// Whether a takeover imports v3 data.
     static boolean importsV3(ServerConfig config) {
-        return config.raft().maxClusterVersion() >= V3Log.CLUSTER_VERSION;
+        return Feature.V3_API.isIn(config.raft().maxClusterVersion());
     }
 
     /// Whether a member keeps the v2 API closed, as the etcd of its data did.

@@ -1,13 +1,13 @@
 package io.muster.api.v2;
 
 import io.javalin.http.Context;
+import io.muster.common.cluster.Feature;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.Routes;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.member.MemberView;
-import io.muster.member.v3.V3Log;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -30,7 +30,7 @@ record AdminChange(MemberView member, Exchange exchange) {
         V3Roots v3 = new V3Roots(member);
         if (member.access().enabled()
                 || member.v3InUse().isDone()
-                || member.cluster().version() < V3Log.CLUSTER_VERSION) {
+                || !Feature.V3_API.isIn(member.cluster().version())) {
             return v3.linearize();
         }
         return member.keyspace()

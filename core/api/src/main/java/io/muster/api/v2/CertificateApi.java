@@ -2,6 +2,7 @@ package io.muster.api.v2;
 
 import io.muster.api.v2.MessageRoutes.Denial;
 import io.muster.common.admission.Audience;
+import io.muster.common.cluster.Feature;
 import io.muster.common.secret.CertifiedClient;
 import io.muster.common.secret.DerivedCa;
 import io.muster.common.secret.Rotation;
@@ -96,10 +97,10 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
     private Enforced revoke(String name) throws Denial {
         long before = current().generation(name);
         int version = member.cluster().version();
-        if (version < Revocations.CLUSTER_VERSION) {
+        if (!Feature.REVOCATION.isIn(version)) {
             throw new Denial(
                     409,
-                    "revocation needs cluster version " + Revocations.CLUSTER_VERSION + ", but the cluster has "
+                    "revocation needs cluster version " + Feature.REVOCATION.version() + ", but the cluster has "
                             + version + "; upgrade and start all members, without --max-cluster-version");
         }
         if (member.revokeCertificates(name).join() instanceof Failure failure) {

@@ -4,10 +4,10 @@ import io.javalin.http.Context;
 import io.muster.api.keys.LargeResponse;
 import io.muster.common.admission.Audience;
 import io.muster.common.bytes.ByteSink;
+import io.muster.common.cluster.Feature;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.Routes;
 import io.muster.keyspace.Failure;
-import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.member.MemberStores;
 import io.muster.member.bolt.BoltExport;
@@ -72,7 +72,7 @@ final class SnapshotApi {
         }
         context.contentType("application/octet-stream");
         // Until the cluster version is raised, earlier releases must be able to restore the file.
-        boolean raised = member.cluster().version() > ClusterRecord.FIRST_VERSION;
+        boolean raised = Feature.SNAPSHOT_ORIGIN.isIn(member.cluster().version());
         ByteSink client = LargeResponse.sink(context.outputStream());
         if (state.v3Bytes() > 0) {
             BoltExport.of(state, origin).write(client);

@@ -1,10 +1,10 @@
 package io.muster.api.v2;
 
 import io.muster.api.Emulation;
+import io.muster.common.cluster.Feature;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.store.Survey;
 import io.muster.member.MemberStores;
-import io.muster.member.v3.V3Log;
 import java.util.function.Supplier;
 
 /// Decides whether a member serves the v2 API at present. v3 authentication does not protect v2's keys, so it closes
@@ -51,7 +51,7 @@ public final class V2Switch {
     boolean mayClose() {
         return emulation.get().v2() == Emulation.V2Api.UNTIL_V3_AUTH
                 && !used
-                && member.cluster().version() >= V3Log.CLUSTER_VERSION
+                && Feature.V3_API.isIn(member.cluster().version())
                 && !isUsed();
     }
 

@@ -13,8 +13,8 @@ import io.muster.api.v3.call.V3Policy;
 import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
+import io.muster.common.cluster.Feature;
 import io.muster.grpc.v3.RangeRequest;
-import io.muster.member.v3.V3Log;
 import io.muster.mvcc.Inspector;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Result;
@@ -149,7 +149,7 @@ final class CallAdmission implements V3Dispatcher {
     }
 
     private CompletableFuture<Result<MvccState>> usable() {
-        if (context.member().cluster().version() >= V3Log.CLUSTER_VERSION) {
+        if (Feature.V3_API.isIn(context.member().cluster().version())) {
             return context.log().caughtUp();
         }
         return context.log()
@@ -163,7 +163,7 @@ final class CallAdmission implements V3Dispatcher {
     private V3Error versionTooLow() {
         return new V3Error(
                 V3Error.Code.FAILED_PRECONDITION,
-                V3Error.NOT_CAPABLE.text() + ": the v3 API needs cluster version " + V3Log.CLUSTER_VERSION
+                V3Error.NOT_CAPABLE.text() + ": the v3 API needs cluster version " + Feature.V3_API.version()
                         + ", but the cluster has version "
                         + context.member().cluster().version()
                         + "; upgrade and start every member, without --max-cluster-version");

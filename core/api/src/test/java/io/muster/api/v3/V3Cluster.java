@@ -3,8 +3,8 @@ package io.muster.api.v3;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.muster.api.v3.call.V3Dispatcher;
+import io.muster.common.cluster.Feature;
 import io.muster.member.TestCluster;
-import io.muster.member.v3.V3Log;
 import io.muster.member.v3.V3Settings;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ public final class V3Cluster implements AutoCloseable {
         this.settings = settings;
         members.ids().forEach(this::serve);
         TestCluster.eventually("the cluster version", () -> members.ids().stream()
-                .allMatch(id -> members.member(id).cluster().version() >= V3Log.CLUSTER_VERSION));
+                .allMatch(id -> Feature.V3_API.isIn(members.member(id).cluster().version())));
     }
 
     /// Starts members whose leader does not change on a busy machine.

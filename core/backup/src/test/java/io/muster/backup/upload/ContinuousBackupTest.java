@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.muster.backup.format.BackupObject.Full;
 import io.muster.backup.restore.Inventory;
 import io.muster.backup.restore.RestorePoint;
+import io.muster.common.cluster.Feature;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.KeyValue;
@@ -50,7 +51,10 @@ class ContinuousBackupTest {
     void restoresAHundredRevisionsAcrossLeaderChanges() throws Exception {
         Random random = new Random(1);
         try (BackedUpCluster cluster = new BackedUpCluster(root, 3)) {
-            Eventually.await("v3", () -> cluster.members.member(1).cluster().version() >= V3Log.CLUSTER_VERSION);
+            Eventually.await(
+                    "v3",
+                    () -> Feature.V3_API.isIn(
+                            cluster.members.member(1).cluster().version()));
             V3Log v3 = cluster.members.member(1).v3();
             burst(v3, random);
             cluster.members.ids().forEach(cluster::startBackup);

@@ -17,8 +17,6 @@ public record ClusterMode(
         int tlsVersion,
         boolean caRequiresCertificate,
         boolean servesV2) {
-    /// The cluster version from which the log may hold a mode.
-    public static final int CLUSTER_VERSION = 4;
 
     /// The mode of a cluster that has not recorded one.
     public static final ClusterMode UNSET = new ClusterMode(Source.UNSET, 203, false, 0, false, true);

@@ -34,7 +34,7 @@ public record ClusterRecord(
     /// The version of a cluster that has not committed one.
     public static final int FIRST_VERSION = 1;
 
-    /// The highest version that this build supports.
+    /// The highest version that this build supports: that of the newest `Feature`.
     public static final int LATEST_VERSION = 4;
 
     public static final ClusterRecord INITIAL = new ClusterRecord(FIRST_VERSION, byId(Map.of()), 0, 0);

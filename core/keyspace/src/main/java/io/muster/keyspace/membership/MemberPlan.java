@@ -9,8 +9,6 @@ import java.util.Optional;
 /// @param replaces the member to remove once the newcomer has caught up; 0 for none
 /// @param lastLeft the member that lowered the target size last, so that a repeated request does not lower it again
 public record MemberPlan(int targetSize, long newcomer, long replaces, long lastLeft) {
-    /// The cluster version that has a plan.
-    public static final int CLUSTER_VERSION = 4;
 
     public static final MemberPlan NONE = new MemberPlan(0, 0, 0, 0);
 

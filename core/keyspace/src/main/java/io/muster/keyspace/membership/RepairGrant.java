@@ -4,8 +4,6 @@ package io.muster.keyspace.membership;
 ///
 /// @param number chosen by the member, so that it can tell the response to its request from earlier ones
 public record RepairGrant(long member, long number) {
-    /// The cluster version that has repairs.
-    public static final int CLUSTER_VERSION = 4;
 
     public static final RepairGrant NONE = new RepairGrant(0, 0);
 

@@ -9,8 +9,6 @@ import org.pcollections.TreePMap;
 /// @param generations by name; a name that was never revoked has generation 0 and no entry
 public record Revocations(PSortedMap<String, Long> generations) {
 
-    public static final int CLUSTER_VERSION = 4;
-
     /// Entries never expire, and proxies poll all of them.
     public static final int MAX_NAMES = 4096;
 

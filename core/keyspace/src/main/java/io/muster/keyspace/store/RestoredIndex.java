@@ -1,5 +1,6 @@
 package io.muster.keyspace.store;
 
+import io.muster.common.cluster.Feature;
 import io.muster.keyspace.membership.ClusterRecord;
 import java.time.Instant;
 import java.util.List;
@@ -76,6 +77,6 @@ public final class RestoredIndex {
 
     // Data of cluster version 1 must remain readable by builds that know no other.
     private static boolean hasRecord(StoreImage image) {
-        return image.cluster().version() > ClusterRecord.FIRST_VERSION;
+        return Feature.CLUSTER_RECORD.isIn(image.cluster().version());
     }
 }

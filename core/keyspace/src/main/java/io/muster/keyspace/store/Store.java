@@ -1,5 +1,6 @@
 package io.muster.keyspace.store;
 
+import io.muster.common.cluster.Feature;
 import io.muster.keyspace.AccessOutcome;
 import io.muster.keyspace.Action;
 import io.muster.keyspace.Command;
@@ -231,7 +232,7 @@ public final class Store {
 
     // A raise to version 3 may omit members that never started, but one of them may have started since the proposal.
     private boolean omitsStartedMember(Command.SetVersions set) {
-        return set.supported().values().stream().allMatch(version -> version >= 3)
+        return set.supported().values().stream().allMatch(Feature.V3_API::isIn)
                 && state.members.present().values().stream()
                         .anyMatch(member -> !member.clientUrls().isEmpty()
                                 && !set.supported().containsKey(member.id()));

@@ -2,6 +2,7 @@ package io.muster.member.apply;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.FrameKind;
 import io.muster.consensus.Group;
 import io.muster.consensus.Outbox;
@@ -37,7 +38,6 @@ import org.jspecify.annotations.Nullable;
 /// While this member's disk is slow, the order is reversed: a keepalive is proposed only once it is overdue. Otherwise
 /// keepalives would keep the disks busy, and each write would first wait for their fsyncs.
 public final class KeepAliveRelay {
-    private static final int FIRST_VERSION = 4;
     private static final long OVERDUE_NANOS = Duration.ofMillis(250).toNanos();
     private static final long REPEAT_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long SLOW_MILLIS = 100;
@@ -164,7 +164,7 @@ public final class KeepAliveRelay {
         for (long member : new TreeSet<>(keepAlive.group.members())) {
             if (member == self) {
                 extend(keepAlive.command, groupIndex, response -> keepAlive.extendedBy(self, response));
-            } else if (outbox.versionOf(member) >= FIRST_VERSION) {
+            } else if (Feature.KEEPALIVE_RELAY.isIn(outbox.versionOf(member))) {
                 outbox.send(
                         member,
                         Outbox.newFrame(25 + command.length)

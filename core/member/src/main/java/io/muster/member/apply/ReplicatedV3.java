@@ -1,6 +1,7 @@
 package io.muster.member.apply;
 
 import com.google.protobuf.Message;
+import io.muster.common.cluster.Feature;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.RangeRequest;
@@ -167,7 +168,7 @@ public final class ReplicatedV3 implements V3Log {
     }
 
     private boolean isCapable() {
-        return setup.store().cluster().version() >= CLUSTER_VERSION;
+        return Feature.V3_API.isIn(setup.store().cluster().version());
     }
 
     // This member may lag, and a new cluster raises its version a moment after its first election.

@@ -1,10 +1,10 @@
 package io.muster.member.cluster;
 
+import io.muster.common.cluster.Feature;
 import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.reboot.Reboots;
 import io.muster.member.cluster.JoinProtocol.Applicant;
 import io.muster.member.cluster.JoinProtocol.Candidate;
@@ -91,8 +91,8 @@ public record JoinRules(
             if (others.stream().filter(member -> !member.learner()).count() >= targetSize) {
                 return new JoinOffer.Full("the cluster has its target size of " + targetSize + " members");
             }
-            if (cluster.version() < MemberPlan.CLUSTER_VERSION) {
-                return new JoinOffer.Full("filling a vacancy needs cluster version " + MemberPlan.CLUSTER_VERSION);
+            if (!Feature.MEMBER_PLAN.isIn(cluster.version())) {
+                return new JoinOffer.Full("filling a vacancy needs cluster version " + Feature.MEMBER_PLAN.version());
             }
         }
         if (members.learners().stream().filter(id -> id != replaces).count() >= ClusterMembers.LEARNERS_MAX) {

@@ -1,9 +1,9 @@
 package io.muster.member.history;
 
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.FrameKind;
 import io.muster.consensus.RaftEngine;
 import io.muster.consensus.Trust;
-import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.store.Store;
 import io.muster.member.peer.FrameReceiver;
 import io.muster.member.peer.Greeting;
@@ -105,7 +105,7 @@ public final class HistoryGate implements FrameReceiver {
     }
 
     private void fromEarlierBuild(long from, ByteBuffer frame) {
-        if (store.cluster().version() == ClusterRecord.FIRST_VERSION) {
+        if (!Feature.HISTORY_ID.isIn(store.cluster().version())) {
             if (!unclaimed) {
                 unclaimed = true;
                 engine.execute(() -> watch.unclaimed(from));

@@ -1,5 +1,6 @@
 package io.muster.member.history;
 
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.MemberRole;
 import io.muster.consensus.RaftEngine;
 import io.muster.host.loop.Scheduler;
@@ -207,7 +208,7 @@ public final class HistoryWatch {
         boolean due = history.hasId() ? cluster.historyId() != history.id() : history.isInherited();
         if (due
                 && !recording
-                && cluster.version() > ClusterRecord.FIRST_VERSION
+                && Feature.HISTORY_ID.isIn(cluster.version())
                 && engine.status().role() == MemberRole.LEADER) {
             recording = true;
             long id = history.hasId() ? history.id() : History.unreserved(scheduler.random());
@@ -218,7 +219,9 @@ public final class HistoryWatch {
 
     private void settle() {
         HistoryClaim self = own.claim();
-        if (self.holds() && !self.history().settled() && store.cluster().version() > ClusterRecord.FIRST_VERSION) {
+        if (self.holds()
+                && !self.history().settled()
+                && Feature.HISTORY_ID.isIn(store.cluster().version())) {
             Set<Long> missing = new HashSet<>(engine.group().members());
             missing.addAll(store.members().present().keySet());
             missing.remove(self.member());

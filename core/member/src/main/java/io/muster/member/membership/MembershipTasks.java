@@ -1,5 +1,6 @@
 package io.muster.member.membership;
 
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.RaftEngine;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
@@ -9,7 +10,6 @@ import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.keyspace.reboot.Reboots;
 import io.muster.keyspace.store.Store;
@@ -142,9 +142,9 @@ public final class MembershipTasks {
     /// See [io.muster.member.MemberAdministration#leave].
     public CompletableFuture<CommandOutcome> leave(long id) {
         Proposal leaving = removal -> keyspace.propose(
-                store.cluster().version() < MemberPlan.CLUSTER_VERSION
-                        ? removal
-                        : new Command.Leave(id, removal, initialSize()));
+                Feature.MEMBER_PLAN.isIn(store.cluster().version())
+                        ? new Command.Leave(id, removal, initialSize())
+                        : removal);
         return clients.onceCaughtUp(
                 () -> store.members().removed().contains(id)
                         ? leaving.propose(new Command.ChangeMembers(new MemberChange.Remove(id), known.born(), true))
@@ -170,7 +170,7 @@ public final class MembershipTasks {
     /// See [io.muster.member.MemberAdministration#admit].
     public CompletableFuture<CommandOutcome> admit(Admission admission) {
         var addition = new MemberChange.Add(admission.member());
-        if (store.cluster().version() < MemberPlan.CLUSTER_VERSION) {
+        if (!Feature.MEMBER_PLAN.isIn(store.cluster().version())) {
             return admission.replaces() == 0
                     ? change(addition)
                     : change(new MemberChange.Remove(admission.replaces()))

@@ -1,5 +1,6 @@
 package io.muster.member.membership;
 
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.FrameKind;
 import io.muster.consensus.Outbox;
 import io.muster.consensus.RaftEngine;
@@ -20,8 +21,6 @@ import java.util.function.Supplier;
 public final class RollCall {
     // A member whose WAL hangs acknowledges nothing, although its other threads respond.
     private static final Duration STALL = Duration.ofSeconds(1);
-
-    private static final int FIRST_VERSION = 4;
 
     private final long self;
     private final RaftEngine engine;
@@ -136,7 +135,7 @@ public final class RollCall {
             if (isActive()) {
                 answered(self, number, outbox.isConnected(call.subject()));
             }
-        } else if (outbox.versionOf(member) >= FIRST_VERSION) {
+        } else if (Feature.ROLL_CALL.isIn(outbox.versionOf(member))) {
             outbox.send(
                     member,
                     Outbox.newFrame(17)

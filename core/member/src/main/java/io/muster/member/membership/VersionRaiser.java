@@ -1,5 +1,6 @@
 package io.muster.member.membership;
 
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.MemberRole;
 import io.muster.consensus.Outbox;
 import io.muster.consensus.RaftEngine;
@@ -8,7 +9,6 @@ import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.Store;
 import io.muster.member.replica.ReplicatedKeyspace;
-import io.muster.member.v3.V3Log;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,9 +51,9 @@ public final class VersionRaiser {
             return;
         }
         Map<Long, Integer> announced = announced();
-        if (hasV3 && store.cluster().version() < V3Log.CLUSTER_VERSION) {
+        if (hasV3 && !Feature.V3_API.isIn(store.cluster().version())) {
             // They come from etcd. No member without v3 can follow this log, so none is waited for.
-            announced.replaceAll((_, _) -> V3Log.CLUSTER_VERSION);
+            announced.replaceAll((_, _) -> Feature.V3_API.version());
             underWay = true;
             var _ = keyspace.propose(new Command.SetVersions(announced)).whenComplete((_, _) -> underWay = false);
         } else if (isNews(announced)) {
@@ -79,10 +79,10 @@ public final class VersionRaiser {
             }
         }
         if (!underWay
-                && Collections.min(announced.values()) >= V3Log.CLUSTER_VERSION
-                && store.cluster().version() < V3Log.CLUSTER_VERSION) {
+                && Feature.V3_API.isIn(Collections.min(announced.values()))
+                && !Feature.V3_API.isIn(store.cluster().version())) {
             // No higher, so that the missing members may run any release with v3.
-            announced.replaceAll((_, _) -> V3Log.CLUSTER_VERSION);
+            announced.replaceAll((_, _) -> Feature.V3_API.version());
             underWay = true;
             var _ = keyspace.propose(new Command.SetVersions(announced)).whenComplete((_, _) -> underWay = false);
         }

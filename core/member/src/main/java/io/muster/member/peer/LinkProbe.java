@@ -1,5 +1,6 @@
 package io.muster.member.peer;
 
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.FrameKind;
 import io.muster.consensus.Outbox;
 import java.nio.ByteBuffer;
@@ -8,7 +9,6 @@ import java.time.Duration;
 /// Keeps the metrics of one link current while Raft sends nothing on it, as between followers or to a member that is
 /// down. It counts failed connections, and measures the round-trip time with pings. For the link's thread.
 final class LinkProbe {
-    private static final int CLUSTER_VERSION = 4;
     private static final long INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
     private static final int FRAME_BYTES = 9;
 
@@ -26,7 +26,7 @@ final class LinkProbe {
     /// Call often while the link is connected.
     void connected() {
         long now = System.nanoTime();
-        if (now - lastNanos >= INTERVAL_NANOS && links.versionOf(peer) >= CLUSTER_VERSION) {
+        if (now - lastNanos >= INTERVAL_NANOS && Feature.LINK_PINGS.isIn(links.versionOf(peer))) {
             lastNanos = now;
             links.sendUrgent(peer, frame(FrameKind.PING, now));
         }

@@ -1,5 +1,6 @@
 package io.muster.member.peer;
 
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.FrameKind;
 import io.muster.consensus.Outbox;
 import java.io.EOFException;
@@ -12,7 +13,6 @@ import java.util.function.IntConsumer;
 /// frames once they have been invited. A frame starts with a zero, the highest byte of its length, and no
 /// acknowledgement is zero. For the link's thread.
 final class ReturnReader {
-    private static final int CLUSTER_VERSION = 4;
     // The largest frame is a greeting, with 8 bytes per member.
     private static final int BUFFER_BYTES = 8 << 10;
 
@@ -34,7 +34,7 @@ final class ReturnReader {
     /// Sends the invitation once, as soon as the other side has announced a version that knows it. An earlier build
     /// would take frames for acknowledgements, so it must get none unasked.
     void invite(Consumer<ByteBuffer> link) {
-        if (!invited && version >= CLUSTER_VERSION) {
+        if (!invited && Feature.RETURN_PATH.isIn(version)) {
             invited = true;
             link.accept(Outbox.newFrame(1).put(FrameKind.RETURN_PATH).flip());
         }

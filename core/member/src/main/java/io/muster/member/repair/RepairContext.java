@@ -1,12 +1,12 @@
 package io.muster.member.repair;
 
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.MemberRole;
 import io.muster.consensus.Outbox;
 import io.muster.consensus.RaftEngine;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
-import io.muster.keyspace.membership.RepairGrant;
 import io.muster.keyspace.store.Store;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +38,7 @@ public record RepairContext(
     }
 
     boolean hasRepairs() {
-        return store.cluster().version() >= RepairGrant.CLUSTER_VERSION && history.getAsLong() != 0;
+        return Feature.REPAIR.isIn(store.cluster().version()) && history.getAsLong() != 0;
     }
 
     boolean leads() {

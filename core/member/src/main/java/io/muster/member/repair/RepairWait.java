@@ -1,12 +1,12 @@
 package io.muster.member.repair;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.muster.common.cluster.Feature;
 import io.muster.common.os.Reason;
 import io.muster.consensus.FrameKind;
 import io.muster.host.loop.EventLoop;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.membership.RepairGrant;
 import io.muster.member.peer.PeerLinks;
 import io.muster.member.peer.PeerNetwork;
 import io.muster.member.peer.PeerPort;
@@ -101,7 +101,7 @@ public final class RepairWait implements AutoCloseable {
         if (identity.members().size() == 1) {
             throw new UnusableDataDir(finding + "; " + RepairAdvice.withoutPeers(data));
         }
-        if (history.filter(History::hasId).isEmpty() || identity.clusterVersion() < RepairGrant.CLUSTER_VERSION) {
+        if (history.filter(History::hasId).isEmpty() || !Feature.REPAIR.isIn(identity.clusterVersion())) {
             throw new UnusableDataDir(finding + "; " + RepairAdvice.withoutGrant(data));
         }
     }
@@ -155,7 +155,7 @@ public final class RepairWait implements AutoCloseable {
             LOG.error("{}; {}", need.finding(), RepairAdvice.WHILE_RUNNING);
         }
         for (long peer : peers) {
-            if (links.versionOf(peer) >= RepairGrant.CLUSTER_VERSION) {
+            if (Feature.REPAIR.isIn(links.versionOf(peer))) {
                 var _ = links.send(peer, request.encode());
             }
         }

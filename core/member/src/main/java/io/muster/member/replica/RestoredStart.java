@@ -1,8 +1,8 @@
 package io.muster.member.replica;
 
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.ForcedGroup;
 import io.muster.keyspace.Command;
-import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.store.RestoredIndex;
 import io.muster.storage.History;
 import io.muster.storage.LogRecord;
@@ -76,9 +76,9 @@ public final class RestoredStart {
     // A migration from etcd and a backup of an earlier release continue with their indexes. The latter has version 1.
     private static boolean bumpsIndex(Storage storage, int version) {
         MemberIdentity identity = storage.identity();
-        return version > ClusterRecord.FIRST_VERSION
+        return Feature.INDEX_BUMP.isIn(version)
                 && !isFirst(storage)
-                && (identity.clusterVersion() > ClusterRecord.FIRST_VERSION
+                && (Feature.INDEX_BUMP.isIn(identity.clusterVersion())
                         || identity.members().size() > 1);
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.member.replica;
 
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.Operation;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.store.Entry;
@@ -11,7 +12,6 @@ import io.muster.keyspace.wire.V3Mark;
 import io.muster.member.v3.StoreBytes;
 import io.muster.member.v3.StoredV3;
 import io.muster.member.v3.V3Entry;
-import io.muster.member.v3.V3Log;
 import io.muster.storage.DataDir;
 import io.muster.storage.FileDisk;
 import io.muster.storage.History;
@@ -135,7 +135,7 @@ public final class StoredState {
     /// @param walDir the directory of the log; null for a place below `dataDir`
     public static void found(
             Path dataDir, @Nullable Path walDir, MemberIdentity identity, StoreImage image, @Nullable V3Dump v3) {
-        int version = Math.max(image.cluster().version(), v3 == null ? 0 : V3Log.CLUSTER_VERSION);
+        int version = Math.max(image.cluster().version(), v3 == null ? 0 : Feature.V3_API.version());
         try (Storage storage = open(dataDir, walDir, identity.raisedTo(version))) {
             found(storage, image, v3);
         } catch (IOException e) {
@@ -185,7 +185,7 @@ public final class StoredState {
             List<LogRecord.Entry> entries,
             V3Source v3)
             throws IOException {
-        try (Storage storage = open(dataDir, walDir, identity.raisedTo(V3Log.CLUSTER_VERSION))) {
+        try (Storage storage = open(dataDir, walDir, identity.raisedTo(Feature.V3_API.version()))) {
             v3.writeTo(storage.v3());
             SnapshotContent state = out -> {
                 out.write(new V3Header(new V3Mark(meta.index(), 0), null).encode());

@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// A member's v3 store behind the Raft log. Every method may be called from any thread, and none blocks. Futures
 /// complete on threads that must not be held, and never exceptionally.
 public interface V3Log {
-    /// The cluster version that v3 commands need.
-    int CLUSTER_VERSION = 3;
 
     /// Hears of changes on the thread that applies them, in order. It must not block.
     interface Listener {

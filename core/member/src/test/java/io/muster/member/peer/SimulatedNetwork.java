@@ -1,5 +1,6 @@
 package io.muster.member.peer;
 
+import io.muster.common.cluster.Feature;
 import io.muster.host.loop.SimulatedProcess;
 import io.muster.host.loop.Timeline;
 import io.muster.keyspace.membership.MemberInfo;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// lost packets cost time, and a connection breaks when nothing gets through for a while. Urgent frames take
 /// the return path of the receiver's connection, as in [SocketLinks].
 public final class SimulatedNetwork {
-    private static final int RETURN_PATH_VERSION = 4;
     private static final long DIAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -236,7 +236,8 @@ public final class SimulatedNetwork {
                     if (verdict == Hello.WELCOME) {
                         far = there;
                         forward = new Lane(this, near, there, there.receiver.forConnection());
-                        back = there.settings.cluster().supportedVersion() < RETURN_PATH_VERSION
+                        back = !Feature.RETURN_PATH.isIn(
+                                        there.settings.cluster().supportedVersion())
                                 ? null
                                 : new Lane(this, there, near, near.receiver.forReturnPath());
                         silentSince = timeline.nanos();

@@ -1,5 +1,6 @@
 package io.muster.offline.salvage;
 
+import io.muster.common.cluster.Feature;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.RestoredIndex;
@@ -118,7 +119,9 @@ public final class Salvage {
     public MemberIdentity identity() {
         MemberIdentity saved = remains.identity();
         // Only from version 2 on does a forced start skip the indexes that were used.
-        int version = Math.max(latest.cluster().version(), ClusterRecord.FIRST_VERSION + (report.hasLoss() ? 1 : 0));
+        int version = Math.max(
+                latest.cluster().version(),
+                report.hasLoss() ? Feature.INDEX_BUMP.version() : ClusterRecord.FIRST_VERSION);
         if (!saved.members().isEmpty()) {
             return saved.raisedTo(version);
         }

@@ -1,10 +1,10 @@
 package io.muster.keyspace.server.join;
 
+import io.muster.common.cluster.Feature;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.KnownCluster;
 import io.muster.keyspace.server.bootstrap.StartRole;
@@ -91,7 +91,7 @@ public final class AutoJoin {
         boolean grows = expected
                 && self.initialId() == 0
                 && (!isDiscovered(config)
-                        || seen.responses().stream().allMatch(found -> found.version() < MemberPlan.CLUSTER_VERSION));
+                        || seen.responses().stream().allMatch(found -> !Feature.MEMBER_PLAN.isIn(found.version())));
         boolean mayFallBack = config.mode() == ServerMode.MEMBER_ELSE_PROXY;
         try (Joiner joiner = Joiner.open(config, settings, self, grows, tls)) {
             if (mayFallBack && !expected) {

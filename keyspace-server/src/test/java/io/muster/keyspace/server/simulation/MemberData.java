@@ -1,8 +1,8 @@
 package io.muster.keyspace.server.simulation;
 
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.LogProbe;
 import io.muster.keyspace.membership.ClusterMembers;
-import io.muster.keyspace.membership.RepairGrant;
 import io.muster.keyspace.store.RestoredIndex;
 import io.muster.member.MemoryV3Disk;
 import io.muster.member.replica.StoredState;
@@ -128,7 +128,7 @@ final class MemberData {
     /// Whether it knows that it belongs to a history that can repair it.
     boolean knowsRepairs() {
         return files.history().filter(History::hasId).isPresent()
-                && files.identity().clusterVersion() >= RepairGrant.CLUSTER_VERSION;
+                && Feature.REPAIR.isIn(files.identity().clusterVersion());
     }
 
     /// Whether it has damage that its member knows of, or that a check must find.

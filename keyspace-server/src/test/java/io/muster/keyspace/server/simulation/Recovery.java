@@ -1,10 +1,9 @@
 package io.muster.keyspace.server.simulation;
 
+import io.muster.common.cluster.Feature;
 import io.muster.keyspace.membership.ClusterRecord;
-import io.muster.keyspace.membership.RepairGrant;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
-import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccView;
 import java.time.Duration;
 import java.time.Instant;
@@ -85,7 +84,7 @@ final class Recovery {
     }
 
     private void finishV3(SimulatedHistory kept) {
-        if (kept.log().image().cluster().version() < V3Log.CLUSTER_VERSION) {
+        if (!Feature.V3_API.isIn(kept.log().image().cluster().version())) {
             return;
         }
         CommittedV3 store = kept.log().v3();
@@ -238,7 +237,7 @@ final class Recovery {
 
     private boolean isRepaired(SimulatedHistory history) {
         ClusterRecord cluster = history.log().image().cluster();
-        return cluster.version() < RepairGrant.CLUSTER_VERSION
+        return !Feature.REPAIR.isIn(cluster.version())
                 || members(history).stream()
                         .noneMatch(member -> member.data().needsRepair()
                                 || member.id() == cluster.repair().member());

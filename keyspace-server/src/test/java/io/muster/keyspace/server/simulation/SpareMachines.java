@@ -1,9 +1,9 @@
 package io.muster.keyspace.server.simulation;
 
+import io.muster.common.cluster.Feature;
 import io.muster.keyspace.MembershipOutcome;
 import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.keyspace.server.simulation.Move.Kind;
 import io.muster.keyspace.store.StoreImage;
@@ -252,7 +252,7 @@ final class SpareMachines {
     }
 
     private boolean isRaised() {
-        return image().cluster().version() >= MemberPlan.CLUSTER_VERSION;
+        return Feature.MEMBER_PLAN.isIn(image().cluster().version());
     }
 
     private SimulatedHistory history() {
