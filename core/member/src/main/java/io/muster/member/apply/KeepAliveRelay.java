@@ -126,6 +126,8 @@ public final class KeepAliveRelay {
         });
     }
 
+    /// Handles another member's keepalive, or its response to one.
+    ///
     /// @throws IllegalArgumentException when the frame is malformed
     public void receive(long from, byte kind, ByteBuffer frame) {
         long number = frame.getLong();

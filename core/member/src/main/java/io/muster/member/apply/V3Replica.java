@@ -110,6 +110,8 @@ public final class V3Replica {
         return setup.digests;
     }
 
+    /// Passes a committed entry to the store.
+    ///
     /// @param results for the entry's commands; empty when nobody waits
     public void apply(V3Entry entry, List<CompletableFuture<Object>> results) {
         // A store that got ahead of the log on disk would skip the entries that a forced start puts in their place.
@@ -120,8 +122,7 @@ public final class V3Replica {
     }
 
     /// Why the store cannot apply entries, as the response to a write; null when it can. For any thread.
-    @Nullable
-    public Failure obstacle() {
+    public @Nullable Failure obstacle() {
         V3Applier used = applier;
         String cause = used == null ? null : used.obstacle();
         return cause == null ? null : new Failure(ErrorCode.RAFT_INTERNAL, cause, 0);
@@ -154,6 +155,8 @@ public final class V3Replica {
         return used != null && used.lastQueued() > mark.index();
     }
 
+    /// The content of a snapshot at the mark.
+    ///
     /// @param whole whether to copy the store. It must then be at the mark; a store that is ahead stays local.
     public SnapshotContent snapshot(StoreImage image, V3Mark mark, boolean whole) {
         return applier().snapshot(image, mark, whole && !isAheadOf(mark));

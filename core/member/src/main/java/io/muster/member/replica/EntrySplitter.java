@@ -17,6 +17,8 @@ public final class EntrySplitter {
     private final Store store;
     private volatile V3Mark mark = V3Mark.NONE;
 
+    /// What an entry means for each store.
+    ///
     /// @param outcomes one for each command of the entry
     /// @param v3 null when the v3 store is not concerned
     public record Split(

@@ -19,8 +19,7 @@ public final class WrittenState {
     /// The state in the newest snapshot of a storage; null when this is another one, or has v3 data.
     /// Forgets the state, so that it
     /// does not stay in memory when the keyspace changes.
-    @Nullable
-    public StoreImage takeFor(Storage storage) {
+    public @Nullable StoreImage takeFor(Storage storage) {
         StoreImage taken = image;
         image = null;
         boolean isNewest = storage.recovered()
