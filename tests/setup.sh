@@ -50,4 +50,4 @@ from_conda_forge weed seaweedfs
 from_conda_forge helm kubernetes-helm
 
 wait $root_file_systems
-echo "ready for ./muster test --all"
+echo "ready for ./muster test --ci, --long and --all"

@@ -1,6 +1,6 @@
-# Called by ./muster test: prints the first failures, the slowest test classes and the totals of the JUnit reports. Fails if a test failed, if
-# none ran, or, with CI=true, if one was skipped.
-# usage: summary.sh DIRECTORY    the directory that holds the modules
+# Called by ./muster test: prints the first failures, the CPU model, the slowest test classes and the totals of the JUnit
+# reports. Fails if a test failed, if none ran, or, with CI=true, if one was skipped.
+# usage: summary.sh DIRECTORY [SECONDS]    the directory that holds the modules, and the duration of the run
 set -eu
 export LC_ALL=C
 
@@ -15,6 +15,11 @@ search_reports() {
 # Modules run in parallel, so Maven's own report of a failure may be thousands of lines up.
 search_reports -m 2 -B 1 -E '^ *<(failure|error) ' | cut -c 1-600 | head -n 30
 
+# Times compare only on the same processor. lscpu also knows the names of ARM processors.
+model=$({ lscpu || cat /proc/cpuinfo; } 2>/dev/null | sed -n 's/^[Mm]odel name[[:space:]]*: *//p' | head -n 1)
+echo "CPU: ${model:-unknown model}, $(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) cores"
+[ -z "${2:-}" ] || echo "time: $(($2 / 60)) min $(($2 % 60)) s"
+
 # One line per class: seconds, name, tests, failed, skipped.
 classes=$(search_reports -m 1 '<testsuite ' | awk '
     function attribute(name) {
@@ -27,7 +32,7 @@ classes=$(search_reports -m 1 '<testsuite ' | awk '
 echo "$classes" | awk -v ci="${CI:-false}" '
     NF == 0 { next }
     NR == 1 { print "slowest test classes:" }
-    NR <= 10 { printf "%6.0f s  %s\n", $1, $2 }
+    NR <= 20 { printf "%6.0f s  %s\n", $1, $2 }
     $4 > 0 { problems = problems "failed: " $2 "\n" }
     $5 > 0 { problems = problems "skipped: " $2 "\n" }
     { tests += $3; failed += $4; skipped += $5 }

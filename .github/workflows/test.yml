@@ -6,7 +6,7 @@ on:
 permissions:
   contents: read
 jobs:
-  all:
+  ci:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
@@ -16,7 +16,7 @@ jobs:
       # Docker's storage driver cannot use the container's overlay file system.
       volumes: [/tmp]
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git maven
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git maven
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-java@v4
@@ -24,8 +24,12 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: ./muster setup
-      - run: ./muster test --all
+      - run: ./muster test --ci
         env:
           # The runner mounts the host's Docker socket, but the tests need an engine in this container.
           DOCKER_HOST: unix:///nonexistent

@@ -15,11 +15,13 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// SIGKILL alone does not test a force: what a killed process wrote stays. So strace watches real members.
+@Tag("chaos")
 class AckAfterForceIT {
     private static final int WRITERS_PER_MEMBER = 2;
     private static final int WRITES = 40;

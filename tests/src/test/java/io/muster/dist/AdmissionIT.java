@@ -24,9 +24,11 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Sends bad requests to every route that the running programs have registered.
+@Tag("ci")
 class AdmissionIT extends AdmissionFixture {
 
     private static final int INVALID_ARGUMENT = 3;

@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The v3 backend on a real file system that runs full. RocksDB looks for free space every five seconds.
+@Tag("chaos")
 class BackendFullDiskIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Each mistake a user can make at a boot ends in one clear line that says what to do, an exit code that is not 0, and
 /// no data directory that was half begun.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("programs")
 class BadInputIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /// Unit order, options after a reboot and `node-agent status`, on real systemd.
 @Tag("system")
+@Tag("machines")
 class BootConvergenceIT extends OnSystemdMachines {
     private static final String USER_DATA = "/var/lib/coreos-install/user_data";
     private static final String ETCDCTL = RebootCheck.ETCDCTL;

@@ -24,10 +24,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// How a boot went, where people look for it: on the machine, and on the discovery page of its token.
+@Tag("ci")
 class BootReportIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     /// Neither names nor paths nor texts.

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,10 @@ class BuildScriptsTest {
                 "machine",
                 "test",
                 "test -pl dist -am",
+                "test --ci",
+                "test --long",
+                "test --long chaos",
+                "test --long kubernetes",
                 "test --all",
                 "test --integration -Dtest=X",
                 "setup",
@@ -98,12 +103,43 @@ class BuildScriptsTest {
     }
 
     @Test
+    void allRunsEveryPartAndNamesTheOneThatFailed() throws IOException {
+        mockTestRun("-Dit.tags=load");
+
+        Command all = run("muster test --all");
+
+        assertEquals(1, all.exitCode(), all.toString());
+        assertTrue(all.errors().endsWith("failed in --long load\n"), all.toString());
+        assertEquals(
+                Stream.concat(Stream.of("ci"), TiersTest.parts().stream()).toList(),
+                Files.readAllLines(directory.resolve("ran")));
+    }
+
+    @Test
+    void allRunsSelectedTestsInOnePass() throws IOException {
+        mockTestRun("nothing");
+
+        assertEquals(0, run("muster test --all -Dit.test=LaunchersIT").exitCode());
+
+        assertEquals(List.of("any"), Files.readAllLines(directory.resolve("ran")));
+    }
+
+    @Test
     void switchWithValueIsRefused() {
         assertEquals(2, run("muster demo --check=flase").exitCode());
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"test --all=false", "test --system --integration", "test -Dit.test=LaunchersIT"})
+    @ValueSource(
+            strings = {
+                "test --all=false",
+                "test --system --integration",
+                "test -Dit.test=LaunchersIT",
+                "test --long",
+                "test --long=",
+                "test --long chaos --ci",
+                "test --long kubernetes -Dtest=X"
+            })
     void ambiguousTierIsRefused(String job) {
         assertEquals(2, run("muster " + job).exitCode());
         assertFalse(Files.exists(directory.resolve("started")));
@@ -154,6 +190,23 @@ class BuildScriptsTest {
         program("mvn", "");
         Files.createFile(
                 Files.createDirectories(directory.resolve("dist/target/muster")).resolve("built"));
+    }
+
+    /// Each run of tests adds its tag to the file `ran`. Maven fails if it gets the given option.
+    private void mockTestRun(String failing) throws IOException {
+        mockFinishedBuild();
+        assertTrue(directory.resolve("muster").toFile().setExecutable(true));
+        program("tests/docker-engine.sh", "start_docker() { :; }; stop_docker() { :; }");
+        program("tests/summary.sh", "");
+        program("tests/kubernetes/run.sh", "echo kubernetes >>ran");
+        program("mvn", """
+                tag=any status=0
+                for word; do
+                    case $word in -Dit.tags=*) tag=${word#*=} ;; esac
+                    [ "$word" != FAILING ] || status=1
+                done
+                echo "$tag" >>ran
+                exit $status""".replace("FAILING", failing));
     }
 
     private void program(String name, String script) throws IOException {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// Stock machines with the real cloud-init form a cluster from the shipped example.
 @Tag("system")
+@Tag("ci")
 class CloudInitIT extends OnSystemdMachines {
     private static final String FOR_CLOUD_INIT = """
             write_files:

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three stock machines boot from the manual's user-data with a cluster secret. With `-Dsecret.cloudInit=true`,
 /// cloud-init provides it.
 @Tag("system")
+@Tag("ci")
 class ClusterSecretIT extends OnSystemdMachines {
     private static final boolean CLOUD_INIT = Boolean.getBoolean("secret.cloudInit");
     private static final String AS_CORE = "runuser -u core -- ";

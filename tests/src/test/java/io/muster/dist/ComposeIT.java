@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The README's compose example, used from the host. Only the project name, image name and host ports differ, so that
 /// the test cannot touch a developer's own cluster. The members run without the optimizing compiler.
 @Tag("system")
+@Tag("ci")
 class ComposeIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Path SOURCES =

@@ -22,11 +22,13 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 
 /// The pages of three members, as somebody sees them in a real browser.
+@Tag("ci")
 class ConsoleIT extends InBrowser {
     private static StaticCluster cluster;
     private static V2Client client;

@@ -13,6 +13,7 @@ import org.testcontainers.containers.GenericContainer;
 
 /// The user that the servers in the container image run as: root as in etcd's image, or UID 10000 as in Muster 0.2.0's.
 @Tag("system")
+@Tag("machines")
 class ContainerUserIT {
     private static final String HEALTH = "healthcheck >/dev/null 2>&1 && echo healthy";
     private static final String V3 = "ETCDCTL_API=3 /usr/local/bin/etcdctl --dial-timeout=60s --command-timeout=60s ";

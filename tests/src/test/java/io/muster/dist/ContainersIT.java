@@ -38,6 +38,7 @@ import org.testcontainers.containers.startupcheck.OneShotStartupCheckStrategy;
 /// from; else it is this very one, which still shows that members can be replaced one by one.
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("system")
+@Tag("machines")
 class ContainersIT {
     private static final Duration LIMIT = ContainerCluster.LIMIT;
     /// For requests that must fail.

@@ -29,10 +29,12 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The loss of a whole cluster that backs up to a real S3 server, with encryption.
+@Tag("ci")
 class ContinuousBackupIT {
     private static final Duration LAG = Duration.ofSeconds(Long.getLong("backup.lag", 4));
     private static final long OUTAGE_SECONDS = Long.getLong("backup.outage", 3 * LAG.toSeconds());

@@ -19,10 +19,12 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A member that serves only v3, and one of whose RocksDB files is damaged.
+@Tag("ci")
 class DamagedStoreIT {
     @Test
     void snapshotIsCutOffAndTheMemberReportsTheDamage(@TempDir Path data) throws Exception {

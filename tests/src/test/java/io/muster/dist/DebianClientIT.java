@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The real etcdctl 3.4 and curl, unchanged, against three members of ours.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("programs")
 class DebianClientIT {
     private static final Map<String, String> API = Map.of("ETCDCTL_API", "2");
 

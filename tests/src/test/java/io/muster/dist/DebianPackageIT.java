@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The Debian package on a small Debian with systemd.
 @Tag("system")
+@Tag("machines")
 class DebianPackageIT extends OnSystemdMachines {
     private static final String MEMBER = "http://127.0.0.1:2379/health";
 

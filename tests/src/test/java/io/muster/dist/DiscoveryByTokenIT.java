@@ -18,12 +18,14 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The commands of etcd's guide to discovery since 3.6, as printed there, with Debian's etcdctl.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("programs")
 class DiscoveryByTokenIT {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final Map<String, String> API = Map.of("ETCDCTL_API", "3");

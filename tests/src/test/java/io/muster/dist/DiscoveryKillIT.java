@@ -37,6 +37,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// acknowledged is lost, and our nodes come together all the same. Real ones give up where their registration is cut,
 /// as they must, and nowhere else. `-Ddiscovery.kills=N` for more of them, `-Ddiscovery.kills.real=N` for more with
 /// real nodes, `-Ddiscovery.seed=S` for the same moments again.
+@Tag("chaos")
 class DiscoveryKillIT {
     private static final int KILLS = Integer.getInteger("discovery.kills", 3);
     private static final int REAL_KILLS = Integer.getInteger("discovery.kills.real", 2);

@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Either discovery service works on either keyspace: the original on ours brings together our nodes, ours on a real
 /// etcd brings together real ones. Whatever they are called, and in whatever order they come.
+@Tag("programs")
 class DiscoveryOnEitherIT {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final List<String> OURS =

@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Our discovery server keeps its tokens in a real etcd that has no v2 API.
+@Tag("programs")
 class DiscoveryWithoutV2IT {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final String SECRET = "0123456789abcdef0123456789abcdef";

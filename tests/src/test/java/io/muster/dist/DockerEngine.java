@@ -31,7 +31,7 @@ final class DockerEngine {
         if (connected == null) {
             Prerequisites.require(
                     DockerClientFactory.instance().isDockerAvailable(),
-                    "no Docker engine responds: start one, or run ./muster test --system as root");
+                    "no Docker engine responds: start one, or run ./muster test as root");
             DockerClient docker = DockerClientFactory.instance().client();
             ForkLock.holding("leftovers", () -> removeLeftovers(docker));
             connected = docker;

@@ -21,10 +21,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Types the runbooks of `docs/operate/recovery.md` as printed, with the mistakes that operators make.
+@Tag("ci")
 class DocumentedRecoveryIT {
     private static final String PEER_TLS =
             " --peer-cert-file member.crt --peer-key-file member.key --peer-trusted-ca-file ca.crt";

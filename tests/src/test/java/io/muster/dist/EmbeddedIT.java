@@ -22,12 +22,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
 import org.slf4j.Logger;
 
 /// The library's jar, as users get it.
+@Tag("ci")
 class EmbeddedIT {
     @Test
     void bringsNoClassesOrSettingsThatCouldClash() throws Exception {

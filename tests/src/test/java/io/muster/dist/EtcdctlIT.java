@@ -22,10 +22,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The image's etcdctl with the image's members.
+@Tag("ci")
 class EtcdctlIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int WRITERS = 4;

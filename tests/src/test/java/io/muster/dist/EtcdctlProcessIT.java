@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// What only real processes show: signals, orphans and a failing standard output.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("programs")
 class EtcdctlProcessIT {
     private static final String FULL = "cannot write to standard output: No space left on device\n";
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /// Machines with a real systemd run the units of the cluster: the guides' walk with `fleetctl`, what happens
 /// to the units in accidents, and reboots of all machines.
 @Tag("system")
+@Tag("ci")
 class FleetIT extends OnSystemdMachines {
     /// Half of the default. A renewal may still be seven seconds late.
     private static final int TTL_SECONDS = 15;

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `fleetctl` with the real `ssh`, through a real `sshd` on loopback. That is the gate of a cluster, and the
 /// machine of a unit as well; `systemctl` and `journalctl` there only tell how they were called.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("programs")
 class FleetSshIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Duration TTL = Duration.ofHours(1);

@@ -14,10 +14,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The switch from the original etcd with `etcdctl follow` on each machine.
+@Tag("ci")
 class FollowIT {
     private static final int WRITERS_PER_MEMBER = 2;
     private static final int ACKNOWLEDGED_BEFORE_THE_SWITCH = 500;

@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real members whose data lies on a real file system that runs full.
+@Tag("chaos")
 class FullDiskIT {
     private static final String SIZE = "160m";
     private static final Duration LIMIT = Duration.ofSeconds(30);

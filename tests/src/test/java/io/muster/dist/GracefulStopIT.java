@@ -19,10 +19,12 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A leader that is asked to stop hands its office on: nobody waits until its silence is noticed.
+@Tag("chaos")
 class GracefulStopIT {
     // Long enough that no election of the others' own accord can be mistaken for a transfer.
     private static final Duration ELECTION = Duration.ofSeconds(20);

@@ -36,11 +36,13 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Three members form a cluster from each installer's settings, and reject the same clients as Debian's etcd.
+@Tag("programs")
 class InstallerSettingsIT {
     private static final String ANONYMOUS = "no certificate";
     private static final String ELSEWHERE = "certificate for another address";

@@ -35,10 +35,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// jetcd, with its own copy of the protocol, against three members.
+@Tag("ci")
 class JetcdIT {
     @TempDir
     static Path data;

@@ -8,10 +8,12 @@ import io.muster.bench.chaos.V3Load;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nothing acknowledged is ever lost: SIGKILL of every member in the middle of v2 and v3 load, then a restart.
+@Tag("ci")
 class KillAllIT {
     private static final int WRITERS_PER_MEMBER = 8;
     private static final int ACKNOWLEDGED_BEFORE_THE_KILL = 2_000;

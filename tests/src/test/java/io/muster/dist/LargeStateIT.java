@@ -9,10 +9,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `./muster bench state` with a small state. The benchmark throws when one of its checks fails.
+@Tag("load")
 class LargeStateIT {
     @TempDir
     private Path directory;

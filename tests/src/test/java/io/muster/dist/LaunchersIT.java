@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("ci")
 class LaunchersIT {
     // in this mode a JVM whose archive cannot be used does not start
     private static final String TELL_CLASSES = "-Xshare:on -Xlog:class+load:file=classes";

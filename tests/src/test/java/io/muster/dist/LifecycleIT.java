@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /// Follows the manual's page on the life cycle of machines, under writes and with fleet units.
 @Tag("system")
+@Tag("machines")
 class LifecycleIT extends OnSystemdMachines {
     private static final int SIZE = 3;
     private static final int MACHINES = 8;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// Machines with a real systemd boot from config drives and become a cluster, which they stay.
 @Tag("system")
+@Tag("machines")
 class MachineClusterIT extends OnSystemdMachines {
     private static final int SIZE = 3;
     private static final String AGENT = "/opt/muster/bin/node-agent";

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A machine has one member, whichever of its three unit names is started.
 @Tag("system")
+@Tag("machines")
 class MemberUnitsIT extends OnSystemdMachines {
     private static final String ALL = "etcd etcd2 etcd-member";
     private static final String KEY = "curl -sf http://127.0.0.1:2379/v2/keys/kept";

@@ -26,11 +26,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The real etcdctl 3.4, unchanged, takes a cluster from 3 members to 5, 3, 1 and 3 again while clients write: every
 /// founder goes, and nothing that was acknowledged does.
+@Tag("ci")
 class MembershipIT {
     private static final Map<String, String> API = Map.of("ETCDCTL_API", "2");
     // Leaves CPU time for the servers that are starting.

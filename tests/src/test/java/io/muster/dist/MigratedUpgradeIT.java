@@ -21,11 +21,13 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The rolling upgrade of a cluster that the previous release migrated from etcd. That release is the distribution in
 /// `-Dmuster.previous=DIR`, or else this one.
+@Tag("programs")
 class MigratedUpgradeIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 

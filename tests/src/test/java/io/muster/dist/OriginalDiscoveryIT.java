@@ -17,11 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three members of ours find each other through the original's discovery service, and through a plain etcd; a fourth
 /// is turned away or stands in front of them, as it is told.
+@Tag("programs")
 class OriginalDiscoveryIT {
     private static final int SIZE = 3;
     private static final Duration LIMIT = Duration.ofSeconds(60);

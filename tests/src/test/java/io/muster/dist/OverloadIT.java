@@ -21,11 +21,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Floods beyond every limit refuse, cut and lose nothing of those who were there before. How long those wait is
 /// measured by `./muster bench overload`.
+@Tag("load")
 class OverloadIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final int FILES = 400;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What is carried elsewhere: packed twice it is the same, and unpacked elsewhere it works.
 @Tag("system")
+@Tag("ci")
 class PackageIT {
     private static final Duration LIMIT = Duration.ofMinutes(10);
 

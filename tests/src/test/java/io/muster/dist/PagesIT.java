@@ -26,11 +26,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 
 /// The discovery server's pages, as somebody sees them in a real browser.
+@Tag("ci")
 class PagesIT extends InBrowser {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String SECRET = "only for this test, and long enough";

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Two Patroni clusters on the same members, one through each API. The one on v2 then moves to v3.
 @Tag("system")
+@Tag("programs")
 class PatroniIT {
     private static final String IS_REPLICA = "select pg_is_in_recovery()";
     private static final String STARTED = "select pg_postmaster_start_time()";

@@ -20,10 +20,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `--join kubernetes`, with processes in place of pods.
+@Tag("ci")
 class PodsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 

@@ -29,10 +29,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clients that know a proxy only, while each of the three members behind it is killed, restarted and replaced.
+@Tag("ci")
 class ProxyIT {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final int PLACES = 7;

@@ -21,10 +21,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The timeout for slow clients spares a complete request that waits for its response, however its body is framed.
+@Tag("load")
 class QuietWatchIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final List<String> COMPLETE = List.of(

@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real etcd nodes find each other through our discovery server.
+@Tag("ci")
 class RealEtcdBootstrapIT {
     private static final int SIZE = 3;
     private static final Duration LIMIT = Duration.ofSeconds(40);

@@ -23,10 +23,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What entrypoints and test fixtures that were written for etcd look for in a member's process and log.
+@Tag("programs")
 class ScriptsIT {
     private static final String READY = "ready to serve client requests";
     private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// strace holds back every force of a real leader for longer than two election timeouts.
+@Tag("chaos")
 class SlowDiskIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Duration SLOW = Duration.ofSeconds(4);

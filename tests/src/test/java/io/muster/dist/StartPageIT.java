@@ -16,12 +16,14 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.commonmark.node.FencedCodeBlock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the `sh` blocks of the first pages in one shell, on free ports. Together they must print the page's `text`
 /// blocks, in which `…` stands for any part of a line.
+@Tag("ci")
 class StartPageIT {
     private static final int LIMIT_SECONDS = 300;
     private static final List<String> PORTS = List.of("2379", "2380", "8087", "12379", "12479", "12579");

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The system extension and its Ignition example, on Debian's systemd.
 @Tag("system")
+@Tag("ci")
 class SysextIT extends OnSystemdMachines {
     private static final Path EXAMPLE = Path.of(System.getProperty("muster.sources", ".."), "examples/flatcar.ign")
             .toAbsolutePath();

@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What units with `Type=notify` wait for.
+@Tag("programs")
 class SystemdNoticeIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 

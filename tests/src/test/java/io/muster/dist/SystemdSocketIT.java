@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The discovery server serves on a socket that systemd listened at before, with its first client already waiting.
+@Tag("programs")
 class SystemdSocketIT {
     private static final Duration LIMIT = Duration.ofSeconds(20);
 

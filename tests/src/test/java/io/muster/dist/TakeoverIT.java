@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The way of a cluster from the original etcd to ours, and back.
+@Tag("ci")
 class TakeoverIT {
     private static final int ROUNDS = 2;
     private static final int WRITERS_PER_MEMBER = 4;

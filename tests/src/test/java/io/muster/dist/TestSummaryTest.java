@@ -17,11 +17,17 @@ class TestSummaryTest {
     private Path directory;
 
     @Test
-    void listsTheSlowestClassesFirst() throws IOException {
+    void namesTheCpuAndListsTheSlowestClassesFirst() throws IOException {
         report("surefire", "FastTest", "9.2", 0, 0);
         report("failsafe", "SlowIT", "1200.4", 0, 0);
 
+        Path lscpu = Files.writeString(directory.resolve("lscpu"), "#!/bin/sh\necho 'Model name:   Example 9 @ 2GHz'");
+        Path nproc = Files.writeString(directory.resolve("nproc"), "#!/bin/sh\necho 3");
+        assertTrue(lscpu.toFile().setExecutable(true) && nproc.toFile().setExecutable(true));
+
         assertEquals(new Command(0, """
+                CPU: Example 9 @ 2GHz, 3 cores
+                time: 21 min 5 s
                 slowest test classes:
                   1200 s  SlowIT
                      9 s  FastTest
@@ -78,7 +84,7 @@ class TestSummaryTest {
     private Command summary(boolean ci) {
         return Command.run(
                 directory,
-                Map.of("CI", String.valueOf(ci)),
-                List.of("sh", Reactor.ROOT.resolve("tests/summary.sh").toString(), "."));
+                Map.of("CI", String.valueOf(ci), "PATH", directory + ":/usr/bin:/bin"),
+                List.of("sh", Reactor.ROOT.resolve("tests/summary.sh").toString(), ".", "1265"));
     }
 }

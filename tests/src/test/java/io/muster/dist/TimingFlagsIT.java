@@ -12,11 +12,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `--heartbeat-interval` and `--election-timeout` count in milliseconds: two groups that differ in nothing else are
 /// compared, never a group with a clock.
+@Tag("chaos")
 class TimingFlagsIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int MANY_BYTES = 2_000;

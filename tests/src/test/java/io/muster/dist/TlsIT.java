@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The clients that people have, against members that demand certificates on both ports, and files that are replaced
 /// while all are at work.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("ci")
 class TlsIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int REPLACEMENTS = 5;

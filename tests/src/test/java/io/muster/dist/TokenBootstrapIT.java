@@ -21,10 +21,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Our members find each other by a token in a real etcd that has no v2 API, as members of etcd 3.6 do.
+@Tag("ci")
 class TokenBootstrapIT {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final List<String> OURS =

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// What `vagrant up` would do, without machines: the tests beside the Vagrantfile, with the image's own node-agent.
 @Tag("system")
+@Tag("ci")
 class VagrantIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 

@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The walk that guides of 2014 took with etcd 0.4, on its ports, with curl and its variables: a private discovery
 /// registry, three machines that find each other by it, and the administrator's paths on the peer port.
+@Tag("ci")
 class Walk2014IT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final List<Integer> CLIENT_PORTS = List.of(4001, 4002, 4003);

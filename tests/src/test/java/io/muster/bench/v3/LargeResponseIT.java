@@ -29,6 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// `-Dresponse.megabytes` is the size of the stream. The single responses have three quarters of that.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("load")
 class LargeResponseIT {
     private static final int VALUE_BYTES = 10_000;
     private static final int KEYS = Integer.getInteger("response.megabytes", 400) * (1_000_000 / VALUE_BYTES);

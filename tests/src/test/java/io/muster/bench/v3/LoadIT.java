@@ -19,12 +19,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Checks the counts of the load generator against the revisions of a real member.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("load")
 class LoadIT {
     // Together they exceed the flow control windows in both directions.
     private static final int KEYS = 1750;

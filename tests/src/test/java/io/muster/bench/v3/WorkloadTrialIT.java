@@ -12,10 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The rows `load-*` and `x10-*` at a hundredth of their size. Each workload throws if one of its checks fails.
+@Tag("load")
 class WorkloadTrialIT {
     @TempDir
     private Path directory;
