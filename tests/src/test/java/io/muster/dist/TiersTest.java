@@ -106,7 +106,8 @@ class TiersTest {
 
     /// The parts of `--long`, in the order of `--all`.
     static List<String> parts() throws IOException {
-        return List.of(matches("(?m)^parts=\"(.*)\"$", read("muster")).getFirst().split(" ", -1));
+        return List.of(
+                matches("(?m)^parts=\"(.*)\"$", read("muster")).getFirst().split(" ", -1));
     }
 
     // The part kubernetes is a script.

@@ -1,6 +1,5 @@
 package io.muster.keyspace.wire;
 
-import io.muster.common.bytes.ByteWriter;
 import io.muster.common.bytes.Utf8;
 import java.time.DateTimeException;
 import java.time.Instant;
