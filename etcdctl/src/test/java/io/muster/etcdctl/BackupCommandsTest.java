@@ -224,7 +224,8 @@ class BackupCommandsTest {
     }
 
     private String restore(String... options) {
-        String peer = "http://127.0.0.1:" + Ports.free();
+        // An embedded member also takes the ports on both sides of its peer port.
+        String peer = "http://127.0.0.1:" + (Ports.free(3) + 1);
         return ok(Stream.concat(
                         Stream.of(
                                 "restore",
