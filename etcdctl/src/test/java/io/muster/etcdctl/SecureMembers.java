@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 
 /// A cluster with a secret in this process. Each server, and the operator, has its own copy of the secret file.
 final class SecureMembers implements AutoCloseable {
-    final SecretRing ring = new SecretRing(List.of(ClusterSecret.generate(new SecureRandom())));
+    final SecretRing ring;
     final List<Place> members;
     final Path secretFile;
 
@@ -32,12 +32,22 @@ final class SecureMembers implements AutoCloseable {
 
     /// Returns when every member is healthy and has published its client URL.
     SecureMembers(Path root, int count, String... flags) throws Exception {
+        this(root, new SecretRing(List.of(ClusterSecret.generate(new SecureRandom()))), count);
+        startAll(flags);
+    }
+
+    /// Chooses the members' addresses, and starts none.
+    SecureMembers(Path root, SecretRing ring, int count) throws IOException {
         this.root = root;
+        this.ring = ring;
         secretFile = Files.writeString(root.resolve("operator.secret"), ring.reveal());
         members = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             members.add(place("m" + i));
         }
+    }
+
+    void startAll(String... flags) throws Exception {
         for (Place member : members) {
             start(member, flags);
         }

@@ -12,8 +12,10 @@ import io.muster.storage.DataDir;
 import io.muster.testing.Eventually;
 import io.muster.testing.OldData;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,11 +45,13 @@ class StoredByOlderBuildsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {OldData.OF_D5BD19F, OldData.OF_94C3118F, OldData.OF_4BB08AA4})
+    @ValueSource(strings = {OldData.OF_D5BD19F, OldData.OF_94C3118F, OldData.OF_4BB08AA4, OldData.OF_4DCD54F2})
     void dataBackupAndSnapshotOpenWholeAndSurviveTheRaise(String release) throws Exception {
         OldData.unpack(release, root);
         String listing = Files.readString(root.resolve("listing.json"));
         restore(root.resolve("keys.db"), root.resolve("restored"));
+        boolean since020 = release.equals(OldData.OF_4BB08AA4) || release.equals(OldData.OF_4DCD54F2);
+        int beforeDelete = release.equals(OldData.OF_4DCD54F2) ? 36 : 30;
 
         for (String name : List.of("data", "backup", "restored")) {
             for (int start = 0; start < 2; start++) {
@@ -59,13 +63,15 @@ class StoredByOlderBuildsTest {
                             "the raise in " + name,
                             () -> DataDir.inspect(place.dataDir()).orElseThrow().clusterVersion()
                                     == ClusterRecord.LATEST_VERSION);
+                    // Data of the latest version needs no raise, so only the quorum read waits for the log.
                     Eventually.await(
                             "all keys in " + name,
-                            () -> listing.equals(answer(servers, place, "/app?recursive=true&sorted=true")));
+                            () -> listing.equals(
+                                    answer(servers, place, "/app?recursive=true&sorted=true&quorum=true")));
                     // Since 4bb08aa4, a backup continues at a higher index without the events.
-                    boolean cleared = release.equals(OldData.OF_4BB08AA4) && name.equals("backup");
+                    boolean cleared = since020 && name.equals("backup");
                     assertTrue(
-                            answer(servers, place, "/app/gone?wait=true&waitIndex=30")
+                            answer(servers, place, "/app/gone?wait=true&waitIndex=" + beforeDelete)
                                     .contains(cleared ? "\"errorCode\":401" : "\"delete\""),
                             name);
                     assertEquals(
@@ -73,7 +79,7 @@ class StoredByOlderBuildsTest {
                             servers.get(place.clientUrl() + "/v2/auth/users/alice")
                                     .statusCode(),
                             name);
-                    if (release.equals(OldData.OF_4BB08AA4)) {
+                    if (since020) {
                         String all = servers.send("POST", place, "/v3/kv/range", "application/json", ALL_V3_KEYS)
                                 .body();
                         assertTrue(all.contains(Files.readString(root.resolve("listing-v3.json"))), name + ": " + all);
@@ -81,6 +87,70 @@ class StoredByOlderBuildsTest {
                 }
             }
         }
+    }
+
+    @Test
+    void dataOf030KeepsItsIdsModeHistoryLeasesAndUsers() throws Exception {
+        OldData.unpack(OldData.OF_4DCD54F2, root);
+        try (Servers servers = new Servers(root)) {
+            Servers.Place place = servers.place("data");
+            assertEquals(4, DataDir.inspect(place.dataDir()).orElseThrow().clusterVersion());
+            KeyspaceServer server = servers.start(place);
+            Eventually.await("the last v2 write", () -> answer(servers, place, "/app/late?quorum=true")
+                    .contains("\"modifiedIndex\":37"));
+
+            assertEquals(0xcb611ad08a765480L, server.clusterId());
+            assertEquals("994d2631bf8889ce", server.self().hexId());
+            // No flag of this start selects etcd 3.6.
+            assertContains(
+                    "\"etcdcluster\":\"3.6.0\"",
+                    servers.get(place.clientUrl() + "/version").body());
+            assertContains("\"value\":\"kept\"", answer(servers, place, "/_hidden"));
+            assertContains(json("'value':'%s'", "2"), v3(servers, place, "kv/range", "'key':'%s','revision':3", "/a"));
+            assertContains("has been compacted", v3(servers, place, "kv/range", "'key':'%s','revision':2", "/a"));
+            assertContains(
+                    json("'grantedTTL':'86400','keys':['%s']", "/leased"),
+                    v3(servers, place, "lease/timetolive", "'ID':1001,'keys':true"));
+            assertContains(
+                    json("'grantedTTL':'172800','keys':['%s']", "/late"),
+                    v3(servers, place, "lease/timetolive", "'ID':1002,'keys':true"));
+            assertContains(json("'users':['alice','root']"), v3(servers, place, "auth/user/list", ""));
+            assertContains(json("'roles':['reader']"), v3(servers, place, "auth/user/get", "'name':'alice'"));
+            assertContains(json("'perm':[{'key':'%s'}]", "/a"), v3(servers, place, "auth/role/get", "'role':'reader'"));
+
+            assertEquals(201, servers.put(place, "/new", "1"));
+            // Publishing the member's new client URL takes an index too, before or after this write.
+            String created = answer(servers, place, "/new");
+            assertTrue(created.matches("(?s).*\"createdIndex\":3[89]}.*"), created);
+            assertContains(json("'revision':'9'"), v3(servers, place, "kv/put", "'key':'%s'", "/new"));
+
+            assertContains("header", v3(servers, place, "auth/enable", ""));
+            assertContains(
+                    json("'token':"), v3(servers, place, "auth/authenticate", "'name':'alice','password':'alice-v3'"));
+            assertContains(
+                    "authentication failed",
+                    v3(servers, place, "auth/authenticate", "'name':'alice','password':'root-v3'"));
+        }
+    }
+
+    /// The gateway's response to a request with these fields, in the notation of [#json].
+    private static String v3(Servers servers, Servers.Place place, String call, String fields, String... bytes)
+            throws IOException, InterruptedException {
+        return servers.send("POST", place, "/v3/" + call, "application/json", "{" + json(fields, bytes) + "}")
+                .body();
+    }
+
+    /// Turns single quotes into double ones, and each `%s` into the next of `bytes` in base64.
+    private static String json(String text, String... bytes) {
+        String json = text.replace('\'', '"');
+        for (String value : bytes) {
+            json = json.replaceFirst("%s", Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8)));
+        }
+        return json;
+    }
+
+    private static void assertContains(String part, String text) {
+        assertTrue(text.contains(part), text);
     }
 
     private void restore(Path file, Path dataDir) throws IOException {
