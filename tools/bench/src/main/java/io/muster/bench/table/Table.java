@@ -20,8 +20,13 @@ import java.util.stream.Stream;
 
 /// Runs the trials that a command line selects, and prints their rows.
 public record Table(List<Trial> trials) {
-    private static final List<String> OPTIONS =
-            List.of("--rows=NAME,...", "--image=FOLDER", "--etcd=PROGRAM", "--without-etcd", BenchOptions.DIRECTORY);
+    private static final List<String> OPTIONS = List.of(
+            "--rows=NAME,...",
+            "--image=FOLDER",
+            "--baseline=FOLDER",
+            "--etcd=PROGRAM",
+            "--without-etcd",
+            BenchOptions.DIRECTORY);
 
     /// Prints the table.
     ///
@@ -43,14 +48,18 @@ public record Table(List<Trial> trials) {
         Image image = options.text("--image")
                 .map(folder -> new Image(Path.of(folder).toAbsolutePath()))
                 .orElseGet(Image::current);
-        Optional<RealEtcd> etcd = etcd(options);
+        Optional<Image> baseline = baseline(options);
+        Optional<RealEtcd> etcd = baseline.isPresent() ? Optional.empty() : etcd(options);
         Path data = Files.createTempDirectory(Files.createDirectories(options.directory()), "table-");
         try {
-            printConditions(out, image, data);
+            printConditions(out, data);
+            warnIfSlow(out, image);
+            baseline.ifPresent(other -> warnIfSlow(out, other));
             Map<String, List<String>> servers = new LinkedHashMap<>();
-            servers.put("muster", List.of(image.program("keyspace-server").toString()));
+            servers.put("muster", server(image));
+            baseline.ifPresent(other -> servers.put("baseline", server(other)));
             etcd.ifPresent(real -> servers.put("etcd " + real.version(), real.command()));
-            if (etcd.isEmpty() && !options.isSet("--without-etcd")) {
+            if (servers.size() == 1 && !options.isSet("--without-etcd")) {
                 out.println("no etcd with a v2 API on the PATH (Debian: apt-get install etcd-server): no ratios");
             }
             Results results = new Results(List.copyOf(servers.keySet()));
@@ -63,7 +72,11 @@ public record Table(List<Trial> trials) {
         return image;
     }
 
-    private static void printConditions(PrintStream out, Image image, Path data) throws IOException {
+    private static List<String> server(Image image) {
+        return List.of(image.program("keyspace-server").toString());
+    }
+
+    private static void printConditions(PrintStream out, Path data) throws IOException {
         // What else runs here disturbs both servers, but not equally.
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         out.printf(
@@ -72,10 +85,22 @@ public record Table(List<Trial> trials) {
                 Directories.diskType(data),
                 system.getAvailableProcessors(),
                 system.getSystemLoadAverage());
+    }
+
+    private static void warnIfSlow(PrintStream out, Image image) {
         if (!image.startsFast()) {
             out.println("programs in " + image.home() + " start slowly because the modification times of their jars"
                     + " have changed; copy a distribution with cp -a");
         }
+    }
+
+    /// Another build of Muster, which takes the place of etcd.
+    private static Optional<Image> baseline(BenchOptions options) {
+        Optional<String> folder = options.text("--baseline");
+        if (folder.isPresent() && options.text("--etcd").isPresent()) {
+            throw new IllegalArgumentException("--baseline and --etcd exclude each other; give only one");
+        }
+        return folder.map(name -> new Image(Path.of(name).toAbsolutePath()));
     }
 
     private static Optional<RealEtcd> etcd(BenchOptions options) {

@@ -27,6 +27,7 @@ public final class V3Bench {
         trials.add(new KubernetesTrial());
         trials.add(new SteadyTrial());
         trials.addAll(List.of(NewClusterTrial.values()));
+        trials.addAll(List.of(StartTrial.values()));
         trials.add(new DistantTrial());
         trials.add(new RequestTrial());
         trials.add(new EventTrial());
