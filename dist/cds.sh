@@ -29,7 +29,6 @@ home=.
 jdk=$(find_jdk)
 rm -rf "$image/cds"
 mkdir "$image/cds"
-cp "$lists/v3-start.list" "$image/cds/"
 
 # The JVM finds opened jars in a map by their numbers in the file system. When enough of these fall together it grows a
 # tree, and an archive tells that such code has run. So it runs each time: the names of these properties share one hash.
@@ -58,7 +57,7 @@ dump() {
 }
 
 # The server archive takes as long as the others together.
-dump servers &
+(add_v3 && dump servers) &
 trap 'wait; rm -rf "$work"' EXIT
 (. launch/etcdctl.sh && dump etcdctl)
 (unset ETCDCTL_API && . launch/etcdctl.sh && . launch/etcdctl-v3.sh && dump etcdctl-v3)

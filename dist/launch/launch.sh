@@ -10,7 +10,6 @@ if [ ! -x "$java_home/bin/java" ]; then
 fi
 program=${0##*/}
 library_path=
-v3_classes=
 
 # If standard input or output is closed, a file that Java opens would take its descriptor. Using these still fails.
 { true 3<&0; } 2>/dev/null || exec 0>/dev/null
@@ -36,7 +35,6 @@ launch() {
     main=$1
     shift
     set -- "-Dmuster.program=$program" -cp "$class_path" "$main" "$@"
-    [ -z "$v3_classes" ] || set -- "-Dmuster.v3.classes=$v3_classes" "$@"
     [ ! -e "$archive" ] || set -- -XX:SharedArchiveFile="$archive" -Xlog:aot=off -Xlog:cds=off "$@"
     # shellcheck disable=SC2086 # several options in one variable are meant to be split
     become "$java_home/bin/java" $jvm_options ${library_path:+"-Djava.library.path=$library_path"} ${MUSTER_JAVA_OPTS:-} "$@"
@@ -50,17 +48,16 @@ join() {
     done
 }
 
-# Adds the libraries of gRPC and the v3 store. They come last, so the archive still matches, and the JVM opens them only
-# when it needs one of their classes. Protobuf and Netty use Unsafe, of which the JVM would warn.
+# Adds the libraries of gRPC and the v3 store. They come last, so an archive that was made without them still matches.
+# The servers' archive is made with them. Protobuf and Netty use Unsafe, of which the JVM would warn.
 add_v3() {
-    v3_classes=$home/cds/v3-start.list
     for jar in "$home"/lib/grpc/*.jar "$home"/lib/rocksdb/*.jar; do
         class_path=$class_path$jar:
     done
     jvm_options="$jvm_options --sun-misc-unsafe-memory-access=allow"
 }
 
-# Adds Conscrypt in the same way. A server loads it only if it listens with TLS.
+# Adds Conscrypt, which is in no archive and so must come after add_v3. A server loads it only if it listens with TLS.
 add_native_crypto() {
     library_path=$home/lib/conscrypt
     for jar in "$library_path"/*.jar; do

@@ -2,14 +2,19 @@ package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.muster.bench.Image;
 import io.muster.bench.StaticCluster;
 import io.muster.bench.V2Client;
+import io.muster.grpc.client.V3Channel;
+import io.muster.grpc.v3.PutRequest;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.ServerProcess;
+import io.muster.testing.TestJvm;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -30,8 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 class LaunchersIT {
     // in this mode a JVM whose archive cannot be used does not start
     private static final String TELL_CLASSES = "-Xshare:on -Xlog:class+load:file=classes";
-    private static final Pattern V3_CLASS = Pattern.compile(
-            " (com\\.google\\.protobuf|org\\.rocksdb|io\\.grpc|io\\.netty|io\\.muster\\.(mvcc|grpc))\\.");
+    // The JVM loads all classes of the archive, so only their initialization shows which ones a program uses.
+    private static final String TELL_USE = TELL_CLASSES + " -Xlog:class+init:file=initialized";
+    private static final Pattern V3_CLASS =
+            Pattern.compile("[ '](com.google.protobuf|org.rocksdb|io.grpc|io.netty|io.muster.(mvcc|grpc))[./]");
 
     private final Image image = Image.current();
 
@@ -185,7 +192,7 @@ class LaunchersIT {
         try (ServerProcess server = ServerProcess.start(
                 "lone",
                 directory,
-                Map.of("MUSTER_JAVA_OPTS", TELL_CLASSES),
+                Map.of("MUSTER_JAVA_OPTS", TELL_USE),
                 List.of(
                         image.program("keyspace-server").toString(),
                         "--listen-client-urls",
@@ -205,23 +212,19 @@ class LaunchersIT {
             assertTrue(handle.info().command().orElse("").endsWith(java()), handle.info() + "");
             assertEquals(List.of(), handle.children().toList());
             assertTrue(asked.set("/a", "1").ok());
+            assertFalse(mapped(server).contains("librocksdbjni"));
             assertEquals(0, server.stop(), server.output());
         }
         requireReady(93);
-        assertEquals(
-                List.of(),
-                Files.readAllLines(directory.resolve("classes")).stream()
-                        .filter(V3_CLASS.asPredicate())
-                        .toList(),
-                "a member that is used only for v2 loads nothing of v3");
+        requireNoUseOfV3();
     }
 
     @Test
-    void v2PagesOfTheConsoleLoadNothingOfV3() throws IOException {
+    void v2PagesOfTheConsoleUseNothingOfV3() throws IOException {
         Path classes = directory.resolve("classes");
         List<String> program = List.of(
                 "env",
-                "MUSTER_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Xlog:class+load:file=" + classes,
+                "MUSTER_JAVA_OPTS=-XX:TieredStopAtLevel=1 " + TELL_USE,
                 image.program("etcd").toString());
         try (StaticCluster cluster = StaticCluster.start(program, directory, 1)) {
             assertTrue(cluster.client(0).set("/a", "1").ok());
@@ -237,11 +240,42 @@ class LaunchersIT {
         }
         assertTrue(Files.readString(classes).contains("console.KeyPages"));
         assertFalse(Files.readString(classes).contains("org.conscrypt."), "only for TLS");
-        assertEquals(
-                List.of(),
-                Files.readAllLines(classes).stream()
-                        .filter(V3_CLASS.asPredicate().or(line -> line.contains("/lib/backup/")))
-                        .toList());
+        assertFalse(Files.readString(classes).contains("/lib/backup/"));
+        requireNoUseOfV3();
+    }
+
+    @Test
+    void aMemberTakesItsV3ClassesFromTheArchive() throws IOException {
+        List<String> program = List.of(
+                "env",
+                "MUSTER_JAVA_OPTS=" + TestJvm.FAST_START + " -XX:ParallelGCThreads=1 " + TELL_USE,
+                image.program("etcd").toString());
+        try (StaticCluster cluster = StaticCluster.start(program, directory, 1);
+                V3Channel channel = V3Channel.plain(cluster.clientUrl(0), Duration.ofSeconds(60))) {
+            PutRequest put =
+                    PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
+            assertInstanceOf(V3Channel.Reply.Response.class, channel.call(put).join());
+        }
+
+        int used = v3Lines("initialized").size();
+        List<String> fromJars = v3Lines("classes").stream()
+                .filter(line -> line.contains("source: file:"))
+                .toList();
+        assertTrue(used > 500, "only " + used + " classes of v3 were initialized");
+        assertTrue(fromJars.size() < used / 10, "./muster train makes the lists in dist/cds anew: " + fromJars);
+    }
+
+    @Test
+    void theServersArchiveFitsEveryLauncherThatUsesIt() throws IOException {
+        for (String name : List.of("discovery-server", "node-agent")) {
+            Command run = Command.run(
+                    directory,
+                    Map.of("MUSTER_JAVA_OPTS", TELL_CLASSES),
+                    List.of(image.program(name).toString(), "--help"));
+
+            assertEquals(0, run.exitCode(), run.toString());
+            requireReady(85);
+        }
     }
 
     @Test
@@ -254,13 +288,31 @@ class LaunchersIT {
             GatewayCheck.put(cluster.client(0));
             GatewayCheck.get(cluster.client(0));
 
-            String mapped =
-                    Files.readString(Path.of("/proc/" + cluster.process(0).pid(), "maps"));
+            String mapped = mapped(cluster.process(0));
             assertTrue(mapped.contains(image.home().toRealPath() + "/lib/rocksdb/librocksdbjni"), mapped);
             assertFalse(
                     cluster.process(0).output().contains("WARNING:"),
                     cluster.process(0).output());
         }
+    }
+
+    private static String mapped(ServerProcess process) throws IOException {
+        return Files.readString(Path.of("/proc/" + process.pid(), "maps"));
+    }
+
+    private void requireNoUseOfV3() throws IOException {
+        assertEquals(List.of(), v3Lines("initialized"), "a member that is used only for v2 initializes nothing of v3");
+        assertEquals(
+                List.of(),
+                v3Lines("classes").stream()
+                        .filter(line -> !line.contains("source: shared objects file"))
+                        .toList());
+    }
+
+    private List<String> v3Lines(String log) throws IOException {
+        return Files.readAllLines(directory.resolve(log)).stream()
+                .filter(V3_CLASS.asPredicate())
+                .toList();
     }
 
     /// Of the classes that a program used so many percent came ready-made from its archive.

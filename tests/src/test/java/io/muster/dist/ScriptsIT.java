@@ -11,7 +11,6 @@ import io.muster.bench.Image;
 import io.muster.bench.V2Client;
 import io.muster.grpc.client.V3Channel;
 import io.muster.grpc.v3.PutRequest;
-import io.muster.storage.Storage;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.ServerProcess;
@@ -76,13 +75,14 @@ class ScriptsIT {
         for (String mode : List.of("3.5", "2.3")) {
             Path classes = directory.resolve("classes-" + mode);
             Map<String, String> options =
-                    Map.of("MUSTER_JAVA_OPTS", TestJvm.FAST_START + " -Xlog:class+load:file=" + classes);
+                    Map.of("MUSTER_JAVA_OPTS", TestJvm.FAST_START + " -Xlog:class+init:file=" + classes);
             try (ServerProcess member = member(0, options, "--compat=" + mode);
                     V3Channel channel = V3Channel.plain(url(0), LIMIT)) {
                 V2Client client = new V2Client(url(0));
                 Eventually.await("health", LIMIT, client::healthy);
                 int loaded = Files.readAllLines(classes).size();
-                assertEquals(mode.equals("2.3"), Storage.hasV3(directory.resolve("m0")), "loading writes nothing");
+                assertEquals(
+                        mode.equals("2.3"), Files.exists(directory.resolve("m0/member/v3")), "loading writes nothing");
                 assertTrue(
                         client.get("/metrics")
                                 .body()
@@ -97,9 +97,10 @@ class ScriptsIT {
                 assertInstanceOf(V3Channel.Reply.Response.class, reply);
                 List<String> late = Files.readAllLines(classes).stream()
                         .skip(loaded)
-                        .filter(line -> line.matches(".* (io.grpc|io.netty|com.google.protobuf|org.rocksdb)\\..*"))
+                        .filter(line ->
+                                line.matches(".* Initializing '(io/grpc|io/netty|com/google/protobuf|org/rocksdb)/.*"))
                         .toList();
-                // A cold first call loads over a thousand.
+                // A cold first call initializes several hundred.
                 assertTrue(late.size() < 100, late::toString);
                 assertFalse(member.output().contains("V3WarmUp"), member.output());
                 assertEquals(0, member.stop());

@@ -3,7 +3,6 @@ package io.muster.storage;
 import io.muster.common.os.Reason;
 import io.muster.keyspace.membership.MemberInfo;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -199,12 +198,6 @@ public final class Storage implements AutoCloseable {
     /// The directory of the v3 store. It does not exist before v3 is used.
     public Path v3() {
         return files.snap().resolveSibling("v3");
-    }
-
-    /// Whether a data directory has a v3 store. It opens nothing.
-    public static boolean hasV3(Path dataDir) {
-        return Files.exists(MemberDir.find(dataDir, "v3"))
-                || Files.exists(MemberDir.find(dataDir.resolve(TakenOverDir.NAME), "v3"));
     }
 
     public WriteAheadLog log() {

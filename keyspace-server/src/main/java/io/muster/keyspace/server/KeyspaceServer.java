@@ -5,7 +5,6 @@ import io.muster.common.os.Reason;
 import io.muster.common.os.ServiceCondition;
 import io.muster.common.tls.TlsFiles;
 import io.muster.consensus.RaftStatus;
-import io.muster.host.process.ClassPreloader;
 import io.muster.host.process.LeveledLogs;
 import io.muster.host.process.LogOutputs;
 import io.muster.host.process.ProcessName;
@@ -25,7 +24,6 @@ import io.muster.member.MemberView;
 import io.muster.member.cluster.Membership;
 import io.muster.member.repair.RepairNeed;
 import io.muster.storage.StoppedDir;
-import io.muster.storage.Storage;
 import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -313,9 +311,6 @@ public final class KeyspaceServer implements RunningServer {
         LogOutputs.install(config.logging().outputs());
         if (config.logging().json()) {
             LeveledLogs.writeJson();
-        }
-        if (Storage.hasV3(config.dataDir())) {
-            ClassPreloader.startV3();
         }
         var started = new CompletableFuture<RunningServer>();
         if (config.pod().isPresent()) {

@@ -2,6 +2,8 @@ package io.muster.bench;
 
 import static java.util.Objects.requireNonNull;
 
+import io.muster.testing.Eventually;
+import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -13,23 +15,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /// The recording of classes that the image's programs load and resolve, in `dist/cds/*.list`. The build makes
-/// class-data archives from these lists (JEP 483). One member rejoins its cluster, another founds one, and both serve
-/// a mixed load; etcdctl runs its verbs, node-agent checks a file, and fleetctl asks fleetd.
+/// class-data archives from these lists (JEP 483). One member rejoins its cluster, another founds one and restarts, and
+/// both serve v2 and v3; a third uses TLS. etcdctl runs its verbs, node-agent checks a file, and fleetctl asks fleetd.
 ///
 /// The lists are sources, because a JVM's recording depends on the timing of its threads, and builds must be
 /// reproducible. An outdated list only makes programs start more slowly.
@@ -112,20 +114,17 @@ final class TrainingRun {
             check(data);
             List<Path> fleet = new FleetTraining(cluster.clientUrl(0), data).run();
             cluster.process(0).stop();
-            cluster.restart(0, record("servers"));
-            cluster.awaitHealthy();
-            load(cluster.client(0));
-            cluster.process(0).stop(LIMIT);
-            // Last, so that the recorded member has no v3 data.
             rehearseV3(cluster.clientUrl(1), data);
-            cluster.restart(0, record("v3-start"));
-            cluster.awaitHealthy();
-            rehearseV3(cluster.clientUrl(0), data);
-            cluster.process(0).stop(LIMIT);
+            cluster.restart(0, record("rejoined"));
+            serve(cluster, data);
             found(server, data.resolve("founder"));
-            write(lists.resolve("servers.list"), data.resolve("servers.list"), data.resolve("founder/founder.list"));
-            writeUnarchived(
-                    lists.resolve("v3-start.list"), data.resolve("v3-start.list"), lists.resolve("servers.list"));
+            secure(server, data.resolve("secured"));
+            write(
+                    lists.resolve("servers.list"),
+                    data.resolve("secured/secured.list"),
+                    data.resolve("rejoined.list"),
+                    data.resolve("founder/founder.list"),
+                    data.resolve("founder/restarted.list"));
             write(lists.resolve("etcdctl.list"), data.resolve("etcdctl.list"));
             write(lists.resolve("etcdctl-v3.list"), data.resolve("etcdctl-v3.list"));
             write(lists.resolve("check.list"), data.resolve("check.list"));
@@ -135,14 +134,66 @@ final class TrainingRun {
         }
     }
 
-    /// Records a member that has no data yet, founds a cluster of its own and leads it.
-    private static void found(List<String> server, Path folder) {
-        List<String> recorded = new ArrayList<>(List.of("env"));
-        record("founder").forEach((name, value) -> recorded.add(name + "=" + value));
-        recorded.addAll(server);
-        try (StaticCluster cluster = StaticCluster.start(recorded, folder, 1)) {
-            load(cluster.client(0));
+    /// Records a member that has no data yet, founds a cluster of its own and leads it; then its restart.
+    private static void found(List<String> server, Path folder) throws IOException {
+        try (StaticCluster cluster = StaticCluster.start(recorded(server, "founder"), folder, 1)) {
+            serve(cluster, folder);
+            cluster.become(recorded(server, "restarted"));
+            cluster.restart(0);
+            serve(cluster, folder);
+        }
+    }
+
+    /// Records a member with TLS on its peer and client ports.
+    private static void secure(List<String> server, Path folder) throws IOException {
+        Certificate.make(Files.createDirectories(folder));
+        try (StaticCluster cluster = StaticCluster.startSecured(server, folder, folder, 2)) {
+            cluster.process(0).stop();
+            cluster.restart(0, record("secured"));
+            cluster.awaitHealthy();
+            List<String> put = List.of(
+                    Image.current().program("etcdctl").toString(),
+                    "--endpoints=" + cluster.securedUrl(0),
+                    "--cacert=cert.pem",
+                    "--command-timeout=60s",
+                    "put",
+                    "a",
+                    "1");
+            try (ServerProcess client = ServerProcess.start("client", folder, Map.of("ETCDCTL_API", "3"), put)) {
+                if (client.exitCode(LIMIT) != 0) {
+                    throw new IllegalStateException("the put with TLS failed: " + client.output());
+                }
+            }
             cluster.process(0).stop(LIMIT);
+        }
+    }
+
+    private static List<String> recorded(List<String> server, String list) {
+        return Stream.concat(Stream.of("env", "MUSTER_JAVA_OPTS=" + recording(list)), server.stream())
+                .toList();
+    }
+
+    /// Uses both APIs of the first member, and stops it.
+    private static void serve(StaticCluster cluster, Path directory) throws IOException {
+        cluster.awaitHealthy();
+        load(cluster.client(0));
+        useV3(cluster.client(0), directory);
+        cluster.process(0).stop(LIMIT);
+    }
+
+    private static void useV3(V2Client member, Path directory) throws IOException {
+        Path folder = Files.createTempDirectory(directory, "v3-");
+        String etcdctl = Image.current().program("etcdctl").toString();
+        List<String> watch = List.of(etcdctl, "--endpoints=" + member.base(), "watch", "--prefix", "/rehearsal");
+        try (ServerProcess watcher = ServerProcess.start("watcher", folder, Map.of("ETCDCTL_API", "3"), watch)) {
+            Eventually.await("a v3 event", LIMIT, () -> {
+                watcher.requireAlive();
+                // The key is /rehearsal.
+                return member.postJson("/v3/kv/put", "{\"key\":\"L3JlaGVhcnNhbA==\"}")
+                                .ok()
+                        && watcher.output().contains("PUT");
+            });
+            rehearseV3(member.base(), folder);
         }
     }
 
@@ -152,19 +203,6 @@ final class TrainingRun {
             lines.addAll(Files.readAllLines(each));
         }
         Files.write(list, tidy(lines));
-    }
-
-    /// Writes the names of the classes that an archive lacks, in the order of their first use.
-    private static void writeUnarchived(Path list, Path recorded, Path archived) throws IOException {
-        Set<String> known = Set.copyOf(Files.readAllLines(archived));
-        Files.write(
-                list,
-                Files.readAllLines(recorded).stream()
-                        .filter(line -> line.matches("[^ ]+ id: [0-9]+"))
-                        .map(line -> line.substring(0, line.indexOf(' ')))
-                        .filter(name -> !known.contains(name))
-                        .map(name -> name.replace('/', '.'))
-                        .toList());
     }
 
     // A plain name, since the launcher splits options at blanks. All programs run in the data directory.
@@ -179,17 +217,34 @@ final class TrainingRun {
     /// Sorts a list, so that two can be compared: first classes, then their resolved entries. Class numbers only
     /// matter for other class loaders, and lambdas are among the resolved entries.
     static List<String> tidy(List<String> recorded) {
-        Stream<String> lines = recorded.stream()
+        SortedSet<String> classes = new TreeSet<>(WHOLE);
+        SortedSet<String> others = new TreeSet<>();
+        // One line for the entries of a class, however many runs have resolved some.
+        Map<String, SortedSet<Integer>> entries = new TreeMap<>();
+        Stream.concat(recorded.stream(), WHOLE.stream().map(TrainingRun::whole))
                 .filter(line ->
                         !line.startsWith("#") && !line.startsWith("@lambda-proxy") && !line.contains(" source: "))
-                .filter(line -> WHOLE.stream().noneMatch(name -> line.startsWith("@cp " + name + " ")))
-                .map(line -> line.replaceFirst(" id: [0-9]+$", ""));
-        return Stream.of(lines, WHOLE.stream(), WHOLE.stream().map(TrainingRun::whole))
-                .flatMap(Function.identity())
-                .distinct()
-                .sorted(Comparator.comparing((String line) -> line.startsWith("@"))
-                        .thenComparing(Comparator.naturalOrder()))
-                .toList();
+                // Only some of the programs that share an archive have Conscrypt on their class path.
+                .filter(line -> !line.contains("org/conscrypt/"))
+                .forEach(line -> {
+                    List<String> words = List.of(line.split(" "));
+                    if (line.startsWith("@cp ")) {
+                        entries.computeIfAbsent(words.get(1), _ -> new TreeSet<>())
+                                .addAll(words.stream()
+                                        .skip(2)
+                                        .map(Integer::valueOf)
+                                        .toList());
+                    } else if (line.startsWith("@")) {
+                        others.add(line);
+                    } else {
+                        classes.add(words.getFirst());
+                    }
+                });
+        List<String> lines = new ArrayList<>(classes);
+        entries.forEach((name, indexes) -> lines.add(
+                indexes.stream().map(String::valueOf).collect(Collectors.joining(" ", "@cp " + name + " ", ""))));
+        lines.addAll(others);
+        return lines;
     }
 
     /// The line for all resolvable entries of a class.

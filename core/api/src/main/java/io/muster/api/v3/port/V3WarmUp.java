@@ -14,7 +14,6 @@ import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.WatchCreateRequest;
 import io.muster.grpc.v3.WatchRequest;
-import io.muster.host.process.ClassPreloader;
 import io.muster.http.server.ClientLimits;
 import io.muster.http.server.PortUsage;
 import io.muster.member.v3.V3Settings;
@@ -63,7 +62,6 @@ final class V3WarmUp implements V3Dispatcher {
     /// Starts the port's services. A failure is left for the first call to report.
     static void run(V3Port port) {
         try {
-            ClassPreloader.startV3();
             List<V3Method<?, ?>> methods = List.copyOf(port.calls().methods());
             if (!DONE.getAndSet(true)) {
                 StoreWarmUp.run();
@@ -72,7 +70,6 @@ final class V3WarmUp implements V3Dispatcher {
                 }
                 RocksDirectory.loadLibrary();
             }
-            ClassPreloader.awaitV3();
         } catch (RuntimeException | LinkageError e) {
             LOG.warn("cannot load the v3 API in advance: {}", e.toString());
         } catch (InterruptedException e) {
