@@ -1,9 +1,8 @@
 package io.muster.mvcc.disk;
 
+import io.muster.common.os.Jars;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URISyntaxException;
-import java.net.URL;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,13 +19,12 @@ final class NativeLibrary {
     private NativeLibrary() {}
 
     static synchronized void load() {
-        URL jar = RocksDB.class.getProtectionDomain().getCodeSource().getLocation();
-        if (!jar.getProtocol().equals("file")) {
+        Path directory = Jars.of(RocksDB.class).map(Path::getParent).orElse(null);
+        if (directory == null) {
             // nested in the jar of a program that embeds Muster
             loadFromJar();
             return;
         }
-        Path directory = beside(jar);
         // The name that RocksDB looks for in a directory; the library in its jar has another.
         try (DirectoryStream<Path> libraries = Files.newDirectoryStream(directory, "librocksdbjnijni-*")) {
             if (libraries.iterator().hasNext()) {
@@ -60,13 +58,5 @@ final class NativeLibrary {
                 + "; the v3 API needs Muster's complete distribution, or as a library the C++ runtime and a java.io.tmpdir (now "
                 + System.getProperty("java.io.tmpdir") + ") that is writable and not mounted noexec";
         return new UncheckedIOException(message, new IOException(message, cause));
-    }
-
-    private static Path beside(URL jar) {
-        try {
-            return Path.of(jar.toURI()).resolveSibling(".").normalize();
-        } catch (URISyntaxException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

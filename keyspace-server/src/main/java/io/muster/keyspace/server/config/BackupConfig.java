@@ -3,14 +3,13 @@ package io.muster.keyspace.server.config;
 import io.muster.common.etcd.BackupFlags;
 import io.muster.common.etcd.BackupUrl;
 import io.muster.common.etcd.Flag;
+import io.muster.common.os.Jars;
 import io.muster.common.os.Reason;
 import io.muster.host.process.StartFailure;
 import io.muster.member.backup.BackupKey;
 import io.muster.member.backup.BackupService;
 import io.muster.member.backup.BackupSettings;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.DirectoryStream;
@@ -65,7 +64,7 @@ public record BackupConfig(
                     given.keyFile == null ? Optional.empty() : Optional.of(BackupKey.read(given.keyFile));
             return Optional.of(new Loaded(
                     service(), new BackupSettings(given.url, key, given.maxLag, given.retention, given.minFreeBytes)));
-        } catch (IOException | URISyntaxException e) {
+        } catch (IOException e) {
             throw new StartFailure(Reason.of(e), e);
         }
     }
@@ -78,19 +77,16 @@ public record BackupConfig(
     }
 
     // On the class path, these jars would be opened at the start of every member.
-    private static synchronized BackupService service() throws IOException, URISyntaxException {
+    private static synchronized BackupService service() throws IOException {
         if (service != null) {
             return service;
         }
-        URI own = BackupConfig.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI();
+        Optional<Path> directory = Jars.of(BackupConfig.class)
+                .map(own -> own.resolveSibling("backup"))
+                .filter(Files::isDirectory);
         List<URL> jars = new ArrayList<>();
-        if ("file".equals(own.getScheme()) && Files.isDirectory(Path.of(own).resolveSibling("backup"))) {
-            try (DirectoryStream<Path> files =
-                    Files.newDirectoryStream(Path.of(own).resolveSibling("backup"), "*.jar")) {
+        if (directory.isPresent()) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory.get(), "*.jar")) {
                 for (Path jar : files) {
                     jars.add(jar.toUri().toURL());
                 }
