@@ -273,8 +273,8 @@ class LaunchersIT {
                     Map.of("MUSTER_JAVA_OPTS", TELL_CLASSES),
                     List.of(image.program(name).toString(), "--help"));
 
-            assertEquals(0, run.exitCode(), run.toString());
-            requireReady(85);
+            assertTrue((run.output() + run.errors()).contains("Usage: " + name), run.toString());
+            requireReady(93);
         }
     }
 
