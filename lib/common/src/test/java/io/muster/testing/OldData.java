@@ -50,28 +50,25 @@ public final class OldData {
     /// all v3 keys.
     public static final String OF_4BB08AA4 = "muster-4bb08aa4.zip";
 
-    /// The same of release 0.3.0, created with `--compat 3.6 --snapshot-count 40`. `data` has a snapshot at entry 40 of
-    /// 57. Before it are the lease 1001, the v3 user `alice` with the role `reader`, and a compaction at revision
-    // 3;
-    /// after it, the lease 1002, the v3 user `root` and further v2 and v3 writes. A v3 password is `NAME-v3`.
-    /// Authentication is off. Like the other archives of 0.3.0, it lacks RocksDB's `LOG`.
+    /// The same of release 0.3.0, created with `--compat 3.6 --snapshot-count 40`. `data` has a snapshot at entry
+    /// 40 of 57. Before it are the lease 1001, the v3 user `alice` with the role `reader`, and a compaction at
+    /// revision 3; after it, the lease 1002, the v3 user `root` and further v2 and v3 writes. A v3 password is
+    /// `NAME-v3`. Authentication is off. Like the other archives of 0.3.0, it lacks RocksDB's `LOG`.
     public static final String OF_4DCD54F2 = "muster-4dcd54f2.zip";
 
-    /// The members `m0` to `m2` of 0.3.0 after SIGTERM, and their `cluster.secret`. `etcdctl cert issue app` wrote
-    /// `revoked` before `cert revoke app`, and `issued` after it; both expire in 2036. v3 authentication is
-    // enabled,
-    /// and the user `app` may read and write `/app/`.
+    /// The members `m0` to `m2` of 0.3.0 after SIGTERM, and their `cluster.secret`. `etcdctl cert issue app`
+    /// wrote `revoked` before `cert revoke app`, and `issued` after it; both expire in 2036. v3 authentication is
+    /// enabled, and the user `app` may read and write `/app/`.
     public static final String SECRET_OF_4DCD54F2 = "muster-4dcd54f2-secret.zip";
 
     /// The directories of 0.3.0's `discovery-server` (`service`) and of the member that its token of size 1
-    // bootstrapped
-    /// (`old`), after SIGTERM. `publication.txt` is the token's key `_cluster`, as that service returned it.
+    /// bootstrapped (`old`), after SIGTERM. `publication.txt` is the token's key `_cluster`, as that service
+    /// returned it.
     public static final String TOKEN_OF_4DCD54F2 = "muster-4dcd54f2-token.zip";
 
-    /// Two continuous backups of 0.3.0: `plain`, and `encrypted` with `backup.key`. Their members got the writes of
-    /// [#OF_4DCD54F2] with fewer v2 keys, and `--backup-url` at revision 5, so the full snapshot and the changes
-    // both
-    /// have data. `listing.json` and `listing-v3.json` are the members' last listings.
+    /// Two continuous backups of 0.3.0: `plain`, and `encrypted` with `backup.key`. Their members got the writes
+    /// of [#OF_4DCD54F2] with fewer v2 keys, and `--backup-url` at revision 5, so the full snapshot and the
+    /// changes both have data. `listing.json` and `listing-v3.json` are the members' last listings.
     public static final String BACKUPS_OF_4DCD54F2 = "muster-4dcd54f2-backups.zip";
 
     /// A continuous backup of format 1: a snapshot and changes, with v2 and v3 keys, a lease and a user.
