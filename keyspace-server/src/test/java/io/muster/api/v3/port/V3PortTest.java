@@ -263,11 +263,16 @@ class V3PortTest {
     @Test
     void halfCloseWaitsForTheLastRequestAndErrorsForQueuedResponses() throws Exception {
         ManagedChannel channel = channel(port);
+        // While a channel connects, another thread sends its calls, and a later call can overtake them.
+        Future<RangeResponse> connected = kv(channel).range(RANGE);
+        port.nextCall().respond(EMPTY);
+        assertEquals(EMPTY, get(connected));
         Watching watch = watch(channel);
         watch.call().request(Integer.MAX_VALUE);
         watch.call().sendMessage(WATCH);
         watch.call().halfClose();
         Served served = port.nextStream();
+        Eventually.await("the request", () -> !served.received().isEmpty());
         // A later call on the same connection shows that the half-close has arrived.
         var _ = kv(channel).range(RANGE);
         port.nextCall().respond(EMPTY);
