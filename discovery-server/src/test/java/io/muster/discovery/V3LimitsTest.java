@@ -22,6 +22,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The port's limits hold for gRPC, and count it together with HTTP/1.1.
 @Tag("integration")
@@ -42,9 +44,10 @@ class V3LimitsTest {
         assertSecondConnectionIsRefused("DISC_MAX_CONNECTIONS_PER_ADDRESS", "--max-connections-per-address=1;");
     }
 
-    @Test
-    void clientOnAnExcessConnectionReconnectsWhenThereIsRoom() throws Exception {
-        try (LocalService service = start("DISC_MAX_CONNECTIONS", "1");
+    @ParameterizedTest
+    @ValueSource(strings = {"DISC_MAX_CONNECTIONS", "DISC_MAX_CONNECTIONS_PER_ADDRESS"})
+    void clientOnAnExcessConnectionReconnectsWhenThereIsRoom(String limit) throws Exception {
+        try (LocalService service = start(limit, "1");
                 V3Keys second = V3Keys.of(service.server().port())) {
             try (V3Keys first = V3Keys.of(service.server().port())) {
                 first.put(SIZE, "3");

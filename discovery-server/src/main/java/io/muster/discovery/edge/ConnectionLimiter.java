@@ -33,12 +33,15 @@ public final class ConnectionLimiter extends Handler.Wrapper implements Connecti
     private final int perAddress;
     private final InetAddressSet trusted;
     private final ClientCounter open = new ClientCounter();
+    // A refused connection takes up to a second to close. If it counted, a client that retries would lock itself out.
+    private final ClientCounter admitted = new ClientCounter();
     private final Map<Connection, ClientConnection> connections = new ConcurrentHashMap<>();
     private final Counter refused;
 
     /// @param client the address that is counted
-    /// @param excess whether it is over the limit
-    private record ClientConnection(InetAddress client, boolean excess) {}
+    /// @param excess whether it is over the limit of its address
+    /// @param admitted whether it is within both limits
+    private record ClientConnection(InetAddress client, boolean excess, boolean admitted) {}
 
     /// @param usage counts the port's connections
     /// @param meters those that the load reports to
@@ -76,8 +79,13 @@ public final class ConnectionLimiter extends Handler.Wrapper implements Connecti
         }
         InetAddress client = ClientCounter.network(from.getAddress());
         int now = open.enter(client);
-        connections.put(connection, new ClientConnection(client, now > perAddress));
-        if (now > perAddress) {
+        boolean excess = admitted.enter(client) > perAddress;
+        boolean admit = !excess && !usage.isSurplus(connection);
+        if (!admit) {
+            admitted.leave(client);
+        }
+        connections.put(connection, new ClientConnection(client, excess, admit));
+        if (excess) {
             refused.increment();
             connection.getEndPoint().setIdleTimeout(ANSWERED_IDLE_MILLIS);
         }
@@ -91,6 +99,9 @@ public final class ConnectionLimiter extends Handler.Wrapper implements Connecti
         ClientConnection closed = connections.remove(connection);
         if (closed != null) {
             open.leave(closed.client());
+            if (closed.admitted()) {
+                admitted.leave(closed.client());
+            }
         }
     }
 

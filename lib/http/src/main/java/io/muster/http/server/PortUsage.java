@@ -174,6 +174,11 @@ public final class PortUsage {
         return surplusOfOthers.contains(connection) ? Optional.of(connections.refusal()) : Optional.empty();
     }
 
+    /// Whether an open connection of any protocol is beyond the limit.
+    public boolean isSurplus(Connection connection) {
+        return connection instanceof VerbatimConnection http ? http.isSurplus() : surplusOfOthers.contains(connection);
+    }
+
     /// Counts a surplus connection, which stays open until it is rejected; false when there are too many even
     /// of those.
     boolean beginSurplus() {

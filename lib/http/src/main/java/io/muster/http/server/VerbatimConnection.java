@@ -73,7 +73,11 @@ sealed class VerbatimConnection extends HttpConnection permits Http2Requests.Str
     /// Whether a request arrived on a connection beyond the limit.
     static boolean isSurplus(Request request) {
         return request.getConnectionMetaData().getConnection() instanceof VerbatimConnection connection
-                && connection.place.get() == Place.SURPLUS;
+                && connection.isSurplus();
+    }
+
+    boolean isSurplus() {
+        return place.get() == Place.SURPLUS;
     }
 
     /// The host of a request, as its client wrote it; empty when there is none.
