@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,15 +38,21 @@ class ArchitectureTest {
     private static final ModuleDiagram DIAGRAM =
             ModuleDiagram.read(Reactor.ROOT.resolve("docs/develop/architecture.md"));
     private static final DescribedPredicate<JavaClass> V3_DISK = resideInAnyPackage("io.muster.mvcc.disk");
-    private static final DescribedPredicate<JavaClass> BYTES = resideInAnyPackage("io.muster.common.bytes");
+    /// The packages of `common` that `keyspace` uses, and whose rules they share.
+    private static final DescribedPredicate<JavaClass> SHARED =
+            resideInAnyPackage("io.muster.common.bytes", "io.muster.common.cluster");
     /// What must give the same result on every member.
     private static final DescribedPredicate<JavaClass> STORES =
-            in("keyspace", "mvcc").and(not(V3_DISK)).or(BYTES);
+            in("keyspace", "mvcc").and(not(V3_DISK)).or(SHARED);
     private static final DescribedPredicate<JavaClass> CORE =
             STORES.or(in("cloud-config")).or(resideInAnyPackage("io.muster.fleet..", "io.muster.common.etcd"));
 
     static Set<String> modules() {
         return Reactor.modules();
+    }
+
+    static Stream<String> modulesWithMainClasses() {
+        return modules().stream().filter(module -> !module.equals("tests"));
     }
 
     @Test
@@ -68,7 +75,7 @@ class ArchitectureTest {
     }
 
     @ParameterizedTest
-    @MethodSource("modules")
+    @MethodSource("modulesWithMainClasses")
     void classesFollowTheDiagram(String module) {
         String[] forbidden = modules().stream()
                 .filter(other -> !DIAGRAM.reachable(module).contains(other))
@@ -188,10 +195,10 @@ class ArchitectureTest {
         // a URI is only a value
         forbid(CORE, nameMatching("java\\.(io\\.File|nio\\.file\\.|nio\\.channels\\.|net\\.(?!URI)).*"));
         forbid(in("cloud-config"), in("common").and(not(resideInAnyPackage("..common.etcd", "..common.flags"))));
-        forbid(in("keyspace").or(BYTES), in("common").and(not(BYTES)));
+        forbid(in("keyspace").or(SHARED), in("common").and(not(SHARED)));
         // parsers may read a stream that the caller opened
         forbid(
-                in("keyspace").or(BYTES),
+                in("keyspace").or(SHARED),
                 nameMatching("java\\.(io\\.(?!IOException$|InputStream$|Serializable$)|net\\.).*"));
     }
 
