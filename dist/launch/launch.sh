@@ -85,11 +85,24 @@ jvm_options="-XX:+UseParallelGC -XX:-UseAdaptiveSizePolicy -XX:+ExitOnOutOfMemor
 # Deep inlining compiles a request's long call chain many times over, which lengthens the warm-up.
 jvm_options="$jvm_options -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50"
 
+given_options=" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MUSTER_JAVA_OPTS:-} "
+
 # The young generation would follow the machine's memory, and all of it becomes resident. Heap.java knows this size.
 # The JVM refuses to start with two collectors.
-case " ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MUSTER_JAVA_OPTS:-} " in
+case $given_options in
 *+UseG1GC* | *+UseZGC* | *+UseSerialGC* | *+UseShenandoahGC*) jvm_options="$jvm_options -XX:-UseParallelGC" ;;
 *" -Xmx"[1-9][0-9][mM]" "* | *" -Xmx"[1-9][0-9][0-9][0-9][0-9][kK]" "* | *MaxHeapSize=[1-9][0-9][mM]" "*) ;;
 *" -Xmn"* | *NewSize=* | *NewRatio=* | *-UseParallelGC* | *+DisableExplicitGC*) ;;
 *) jvm_options="$jvm_options -XX:MaxNewSize=32m" ;;
+esac
+
+# The serial collector does not grow the heap for the archive's objects, and the JVM then refuses to start. By default, a
+# machine with 512 MB has too small an initial heap. Without the parallel collector, such a machine gets the serial one.
+case $given_options in *+UseSerialGC* | *-UseParallelGC*)
+    case $given_options in
+    *" -Xm"[sx][1-9][mM]" "* | *" -Xm"[sx]1[0-5][mM]" "* | *" -Xms"[1-9][0-9][0-9][0-9][kK]" "* | *InitialHeapSize=*) archive= ;;
+    *" -Xms"*) ;;
+    *) jvm_options="$jvm_options -XX:MinHeapSize=16m" ;;
+    esac
+    ;;
 esac

@@ -43,7 +43,8 @@ record BackgroundRun(TargetSystem target, InstantSource clock, PrintWriter out) 
                                     "-XX:+UseSerialGC",
                                     "-XX:TieredStopAtLevel=1",
                                     "-XX:-UsePerfData",
-                                    "-Xms8m",
+                                    // with less, the archive's objects do not fit and the JVM exits
+                                    "-Xms16m",
                                     "-cp",
                                     classPath,
                                     NodeAgent.class.getName(),

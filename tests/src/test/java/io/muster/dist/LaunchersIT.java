@@ -30,6 +30,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("ci")
 class LaunchersIT {
@@ -65,6 +67,25 @@ class LaunchersIT {
 
         assertEquals(0, version.exitCode(), version.toString());
         assertTrue(version.output().contains("Using G1"), version.output());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-XX:+UseSerialGC -XX:MaxRAM=256m -Xshare:on",
+                "-XX:+UseSerialGC -Xms64m -Xshare:on",
+                "-XX:+UseSerialGC -Xms8m",
+                "-XX:+UseSerialGC -Xmx14m",
+                "-XX:-UseParallelGC -XX:MaxRAM=512m -XX:ActiveProcessorCount=1 -Xshare:on",
+                "-XX:MaxRAM=128m -Xshare:on"
+            })
+    void aSmallInitialHeapDoesNotPreventTheStart(String options) {
+        Command version = Command.run(
+                directory,
+                Map.of("MUSTER_JAVA_OPTS", options),
+                List.of(image.program("etcd").toString(), "--version"));
+
+        assertEquals(0, version.exitCode(), version.toString());
     }
 
     @Test
