@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ChaosIT {
     @Test
     void clusterSurvivesKillsAndPartitions() {
-        assertNoViolation("--seed=1", "--minutes=0", "--light", "--only=kill,leader-alone,torn-tail");
+        assertNoViolation("--seed=1", "--minutes=1", "--light", "--only=kill,pause,leader-alone,halves,torn-tail");
     }
 
     /// Whatever else it tells would be a bug of locks or queues.
