@@ -96,12 +96,15 @@ case $given_options in
 *) jvm_options="$jvm_options -XX:MaxNewSize=32m" ;;
 esac
 
-# The serial collector does not grow the heap for the archive's objects, and the JVM then refuses to start. By default, a
-# machine with 512 MB has too small an initial heap. Without the parallel collector, such a machine gets the serial one.
+# The serial collector does not grow its old generation for the archive's objects, and the JVM then refuses to start. The
+# default is too small on a machine with 512 MB, which also gets that collector if the parallel one is turned off. Sizes
+# that may leave less than 10 MB do without the archive.
 case $given_options in *+UseSerialGC* | *-UseParallelGC*)
     case $given_options in
-    *" -Xm"[sx][1-9][mM]" "* | *" -Xm"[sx]1[0-5][mM]" "* | *" -Xms"[1-9][0-9][0-9][0-9][kK]" "* | *InitialHeapSize=*) archive= ;;
-    *" -Xms"*) ;;
+    *" -Xmn"* | *NewSize=* | *NewRatio=* | *HeapSize=* | *" -Xm"[sx][1-9][mM]" "* | *" -Xm"[sx]1[0-5][mM]" "*) archive= ;;
+    *" -Xms"[1-9][0-9][mM]" "* | *" -Xms"[1-9][0-9][0-9][mM]" "* | *" -Xms"[1-9][0-9][0-9][0-9][mM]" "*) ;;
+    *" -Xms"[1-9][gG]" "* | *" -Xms"[1-9][0-9][gG]" "*) ;;
+    *" -Xms"*) archive= ;;
     *) jvm_options="$jvm_options -XX:MinHeapSize=16m" ;;
     esac
     ;;

@@ -75,7 +75,11 @@ class LaunchersIT {
                 "-XX:+UseSerialGC -XX:MaxRAM=256m -Xshare:on",
                 "-XX:+UseSerialGC -Xms64m -Xshare:on",
                 "-XX:+UseSerialGC -Xms8m",
+                "-XX:+UseSerialGC -Xms8388608",
                 "-XX:+UseSerialGC -Xmx14m",
+                "-XX:+UseSerialGC -XX:MaxHeapSize=14m",
+                "-XX:+UseSerialGC -Xms64m -Xmx256m -Xmn60m",
+                "-XX:+UseSerialGC -XX:MinHeapSize=8m -XX:MaxRAM=512m",
                 "-XX:-UseParallelGC -XX:MaxRAM=512m -XX:ActiveProcessorCount=1 -Xshare:on",
                 "-XX:MaxRAM=128m -Xshare:on"
             })
