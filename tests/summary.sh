@@ -15,10 +15,7 @@ search_reports() {
 # Modules run in parallel, so Maven's own report of a failure may be thousands of lines up.
 search_reports -m 2 -B 1 -E '^ *<(failure|error) ' | cut -c 1-600 | head -n 30
 
-# Times compare only on the same processor. lscpu also knows the names of ARM processors.
-model=$({ lscpu || cat /proc/cpuinfo; } 2>/dev/null | sed -n 's/^[Mm]odel name[[:space:]]*: *//p' | head -n 1)
-echo "CPU: ${model:-unknown model}, $(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) cores"
-[ -z "${2:-}" ] || echo "time: $(($2 / 60)) min $(($2 % 60)) s"
+[ -z "${2:-}" ] || sh "$(dirname "$0")/duration.sh" "$2"
 
 # One line per class: seconds, name, tests, failed, skipped.
 classes=$(search_reports -m 1 '<testsuite ' | awk '

@@ -109,19 +109,32 @@ class BuildScriptsTest {
         Command all = run("muster test --all");
 
         assertEquals(1, all.exitCode(), all.toString());
-        assertTrue(all.errors().endsWith("failed in --long load\n"), all.toString());
+        assertTrue(all.errors().contains("--all failed in load;"), all.toString());
+        assertEquals("load\n", Files.readString(directory.resolve("target/failed/load/TEST-SomeIT.xml")));
         assertEquals(
                 Stream.concat(Stream.of("ci"), TiersTest.parts().stream()).toList(),
                 Files.readAllLines(directory.resolve("ran")));
     }
 
-    @Test
-    void allRunsSelectedTestsInOnePass() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"-Dit.test=LaunchersIT", "-D it.test=LaunchersIT", "-pl :api -am", "-Dit.tags=chaos"})
+    void allRunsSelectedTestsInOnePass(String selection) throws IOException {
         mockTestRun("nothing");
 
-        assertEquals(0, run("muster test --all -Dit.test=LaunchersIT").exitCode());
+        assertEquals(0, run("muster test --all " + selection).exitCode());
 
-        assertEquals(List.of("any"), Files.readAllLines(directory.resolve("ran")));
+        assertEquals(1, Files.readAllLines(directory.resolve("ran")).size());
+    }
+
+    @Test
+    void ciFailsIfNoItRan() throws IOException {
+        mockTestRun("nothing");
+        program("mvn", "");
+
+        Command ci = run("muster test --ci");
+
+        assertEquals(1, ci.exitCode(), ci.toString());
+        assertTrue(ci.errors().contains("no *IT class ran"), ci.toString());
     }
 
     @Test
@@ -135,6 +148,7 @@ class BuildScriptsTest {
                 "test --all=false",
                 "test --system --integration",
                 "test -Dit.test=LaunchersIT",
+                "test --ci -Dit.test=EveryFaultIT",
                 "test --long",
                 "test --long=",
                 "test --long chaos --ci",
@@ -198,6 +212,7 @@ class BuildScriptsTest {
         assertTrue(directory.resolve("muster").toFile().setExecutable(true));
         program("tests/docker-engine.sh", "start_docker() { :; }; stop_docker() { :; }");
         program("tests/summary.sh", "");
+        program("tests/duration.sh", "");
         program("tests/kubernetes/run.sh", "echo kubernetes >>ran");
         program("mvn", """
                 tag=any status=0
@@ -206,6 +221,8 @@ class BuildScriptsTest {
                     [ "$word" != FAILING ] || status=1
                 done
                 echo "$tag" >>ran
+                mkdir -p tests/target/failsafe-reports
+                echo "$tag" >tests/target/failsafe-reports/TEST-SomeIT.xml
                 exit $status""".replace("FAILING", failing));
     }
 
