@@ -73,6 +73,8 @@
   </dependencies>
 
   <build>
+    <!-- In an older checkout, the usual directory still has the benchmarks' classes, which would hide those of bench. -->
+    <outputDirectory>${project.build.directory}/no-classes</outputDirectory>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
