@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /// What a proxy takes for a member: a peer port that names endpoints, and a client port that reads whatever it is
@@ -21,6 +22,7 @@ final class FakeMember implements AutoCloseable {
     private final ServerSocket clientPort;
     private final String lastWords;
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final AtomicInteger listings = new AtomicInteger();
     private volatile List<String> clientUrls = List.of();
 
     /// @param lastWords what the client port sends before it hangs up
@@ -28,6 +30,7 @@ final class FakeMember implements AutoCloseable {
         this.lastWords = lastWords;
         peerPort = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         peerPort.createContext("/members", exchange -> {
+            listings.incrementAndGet();
             byte[] body = ("[{\"id\":1,\"peerURLs\":[\"" + peerUrl() + "\"],\"name\":\"m\",\"clientURLs\":["
                             + clientUrls.stream().map(url -> '"' + url + '"').collect(Collectors.joining(",")) + "]}]")
                     .getBytes(StandardCharsets.UTF_8);
@@ -53,6 +56,11 @@ final class FakeMember implements AutoCloseable {
     FakeMember naming(String... urls) {
         clientUrls = List.of(urls);
         return this;
+    }
+
+    /// How often the peer port was asked for the members.
+    int listings() {
+        return listings.get();
     }
 
     /// The request lines that came to the client port.

@@ -140,6 +140,19 @@ class ProxyTest {
     }
 
     @Test
+    void keepsItsEndpointsWhileARestartedMemberListsNone() throws Exception {
+        Place member = member("m");
+        try (FakeMember restarting = new FakeMember("").naming(member.clientUrl())) {
+            servers.startProxy(proxy, "--proxy=on", "--initial-cluster=r=" + restarting.peerUrl());
+
+            int before = restarting.naming().listings();
+            eventually("a complete refresh", yes(() -> restarting.listings() >= before + 2));
+
+            assertEquals(201, servers.put(proxy, "/a", "1"));
+        }
+    }
+
+    @Test
     void whatHasNotBeenSentIsTriedElsewhere() throws Exception {
         Place member = member("m");
         Place nobody = servers.place("nobody");
