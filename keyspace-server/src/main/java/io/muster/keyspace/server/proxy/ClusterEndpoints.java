@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +53,6 @@ public final class ClusterEndpoints implements AutoCloseable {
     private final ClientTls tls;
     private final Consumer<ClusterMode> modes;
     private final Map<String, Long> failedAt = new ConcurrentHashMap<>();
-    private final Map<Long, List<String>> publishedUrls = new HashMap<>();
     private final Semaphore hurry = new Semaphore(0);
     private final Thread thread;
     private volatile List<String> clientUrls = List.of();
@@ -165,12 +163,13 @@ public final class ClusterEndpoints implements AutoCloseable {
             return;
         }
         modes.accept(cluster.get().mode());
-        updatePublishedUrls(cluster.get());
-        List<String> clients =
-                urls(cluster.get(), member -> publishedUrls.getOrDefault(member.id(), List.of())).stream()
-                        .filter(url ->
-                                tls.allowsPlain() || SecretFlags.plainUrl(url).isEmpty())
-                        .toList();
+        // A member that has just restarted lists no client URLs until it has applied its log.
+        if (!clientUrls.isEmpty() && urls(cluster.get(), MemberInfo::clientUrls).isEmpty()) {
+            return;
+        }
+        List<String> clients = urls(cluster.get(), MemberInfo::clientUrls).stream()
+                .filter(url -> tls.allowsPlain() || SecretFlags.plainUrl(url).isEmpty())
+                .toList();
         if (!clients.equals(sorted(clientUrls))) {
             LOG.info("endpoints found {}", clients);
         }
@@ -180,18 +179,6 @@ public final class ClusterEndpoints implements AutoCloseable {
         failedAt.keySet().retainAll(clients);
         confirm(cluster.get());
         remember(urls(cluster.get(), MemberInfo::peerUrls));
-    }
-
-    // A member that has just restarted lists no client URLs until it has applied its log.
-    private void updatePublishedUrls(RunningCluster cluster) {
-        publishedUrls
-                .keySet()
-                .retainAll(cluster.members().stream().map(MemberInfo::id).toList());
-        for (MemberInfo member : cluster.members()) {
-            if (!member.clientUrls().isEmpty()) {
-                publishedUrls.put(member.id(), member.clientUrls());
-            }
-        }
     }
 
     // The address of a replaced member may have been given to a machine of another cluster.
