@@ -149,6 +149,7 @@ class BuildScriptsTest {
                 "test --system --integration",
                 "test -Dit.test=LaunchersIT",
                 "test --ci -Dit.test=EveryFaultIT",
+                "test --system -Dit.test=TlsIT",
                 "test --long",
                 "test --long=",
                 "test --long chaos --ci",
