@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MaxClusterVersionTest {
     private static final String HOLD = "--max-cluster-version=1";
     private static final String REMEDY =
-            "the cluster version is 4 and cannot be lowered, but --max-cluster-version is 1; remove that setting";
+            "the cluster version is 5 and cannot be lowered, but --max-cluster-version is 1; remove that setting";
 
     @TempDir
     private Path root;
@@ -71,7 +71,7 @@ class MaxClusterVersionTest {
             try (Servers raised = new Servers(root)) {
                 raised.start(first);
                 Eventually.await(
-                        "the raise", () -> Files.readString(identity).startsWith("format=3\ncluster-version=4\n"));
+                        "the raise", () -> Files.readString(identity).startsWith("format=3\ncluster-version=5\n"));
                 Servers.Place second = servers.place("second");
                 raised.add(first, second.peerUrl());
 
@@ -90,7 +90,7 @@ class MaxClusterVersionTest {
             assertEquals("cannot use data directory " + first.dataDir() + ": " + REMEDY, start.getMessage());
 
             Files.delete(identity.resolveSibling("identity.copy"));
-            Files.writeString(identity, Files.readString(identity).replace("cluster-version=4", "cluster-version=99"));
+            Files.writeString(identity, Files.readString(identity).replace("cluster-version=5", "cluster-version=99"));
             String newer = String.valueOf(
                     assertThrows(StartFailure.class, () -> servers.start(first)).getMessage());
             assertTrue(newer.contains("cluster version 99 needs a newer release of Muster"), newer);

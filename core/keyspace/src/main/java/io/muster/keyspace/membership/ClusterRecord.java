@@ -35,7 +35,7 @@ public record ClusterRecord(
     public static final int FIRST_VERSION = 1;
 
     /// The highest version that this build supports: that of the newest `Feature`.
-    public static final int LATEST_VERSION = 4;
+    public static final int LATEST_VERSION = 5;
 
     public static final ClusterRecord INITIAL = new ClusterRecord(FIRST_VERSION, byId(Map.of()), 0, 0);
 

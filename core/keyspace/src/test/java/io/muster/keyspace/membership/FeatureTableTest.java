@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// Generates the table of cluster versions in `docs/operate/upgrade.md`.
 class FeatureTableTest {
     /// The first release that supports each cluster version, from version 1 on.
-    private static final List<String> RELEASES = List.of("0.1.0", "0.2.0", "0.2.0", "0.3.0");
+    private static final List<String> RELEASES = List.of("0.1.0", "0.2.0", "0.2.0", "0.3.0", "0.4.0");
 
     private static final Path PAGE = Path.of("../../docs/operate/upgrade.md");
     private static final String HEAD = "| Cluster version | Supported since | Adds |\n|---|---|---|\n";
