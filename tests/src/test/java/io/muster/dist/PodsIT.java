@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.bench.Directories;
 import io.muster.bench.Image;
 import io.muster.bench.V2Client;
+import io.muster.storage.RemovalMark;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.ServerProcess;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class PodsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final int REMOVED = 75;
 
     @TempDir
     private Path directory;
@@ -68,7 +70,7 @@ class PodsIT {
 
             api.replicas = 2;
             start(api, 0);
-            awaitLine(start(api, 1), "its data is now in");
+            awaitLine(startAsKubelet(api, 1), "its data is now in");
             List<String> members = awaitMembers(2);
             assertTrue(client(1).get("/v2/keys/key").body().contains("kept"));
 
@@ -135,6 +137,14 @@ class PodsIT {
 
     private static void awaitLine(ServerProcess pod, String text) {
         Eventually.await(text, PATIENCE, pod::output, log -> log.contains(text));
+    }
+
+    // A member that missed its removal exits when its peers report it, and the kubelet then restarts the pod.
+    private ServerProcess startAsKubelet(StatefulSetApi api, int pod) {
+        if (!RemovalMark.isSet(directory.resolve("db-" + pod))) {
+            assertEquals(REMOVED, start(api, pod).exitCode(PATIENCE));
+        }
+        return start(api, pod);
     }
 
     private ServerProcess start(StatefulSetApi api, int pod) {

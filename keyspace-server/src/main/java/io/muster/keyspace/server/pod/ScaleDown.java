@@ -30,6 +30,8 @@ public final class ScaleDown implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ScaleDown.class);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
     private static final Duration POLL = Duration.ofMillis(500);
+    // A removed member learns of its removal when it connects again, which it tries twice a second.
+    private static final Duration NOTICE_TIME = Duration.ofSeconds(3);
     // An uninstallation deletes the service account, but an API server that starts refuses it too.
     private static final int MAX_REFUSALS = 60;
     // The chart's Role names this many.
@@ -71,6 +73,7 @@ public final class ScaleDown implements AutoCloseable {
     /// Returns once the member may stop. Kubernetes stops all surplus pods at once, and in an upgrade also one that
     /// stays, but the removals need their votes.
     public void awaitCompletion() throws InterruptedException {
+        boolean waited = false;
         for (int refusals = 0; refusals < MAX_REFUSALS && !member.gone().isDone(); ) {
             try {
                 int replicas = api.replicas();
@@ -81,11 +84,15 @@ public final class ScaleDown implements AutoCloseable {
                         || (pod.ordinal() < replicas
                                 && surplus(replicas).isEmpty()
                                 && listed.containsAll(member.voters()))) {
+                    if (waited && replicas > 0) {
+                        Thread.sleep(NOTICE_TIME);
+                    }
                     return;
                 }
                 if (pod.ordinal() < replicas && api.isLosingVolume(pod.ordinal())) {
                     return;
                 }
+                waited = true;
             } catch (KubernetesApi.Refusal e) {
                 refusals++;
             } catch (IOException e) {
