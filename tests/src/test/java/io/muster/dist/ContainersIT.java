@@ -15,9 +15,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -43,6 +45,8 @@ class ContainersIT {
     private static final Duration LIMIT = ContainerCluster.LIMIT;
     /// For requests that must fail.
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final int MAX_KILLS = 30;
 
     private String image;
 
@@ -141,13 +145,16 @@ class ContainersIT {
         AtomicInteger written = new AtomicInteger();
 
         for (Member member : cluster.members()) {
-            V2Client other = otherThan(member).client();
+            Member other = otherThan(member);
             AtomicBoolean replacing = new AtomicBoolean(true);
             Concurrently.run(
                     () -> {
                         try {
                             cluster.replace(member, image);
                             cluster.awaitHealthy();
+                            if (member.number() < cluster.members().size()) {
+                                killLeadersOfBothImages(member.number());
+                            }
                         } finally {
                             replacing.set(false);
                         }
@@ -156,7 +163,10 @@ class ContainersIT {
                         do {
                             int i = written.getAndIncrement();
                             Eventually.await(
-                                    "write " + i, LIMIT, () -> other.set("/upgraded/" + i, "v" + i), Reply::ok);
+                                    "write " + i,
+                                    LIMIT,
+                                    () -> other.client().set("/upgraded/" + i, "v" + i),
+                                    Reply::ok);
                         } while (replacing.get());
                     });
         }
@@ -221,6 +231,20 @@ class ContainersIT {
             assertEquals("hello", neighbour.shell(etcdctl + "set /next-door hello"));
             Command get = cluster.leader().etcdctl("--endpoints=http://neighbour:2379", "get", "/here");
             assertEquals("too\n", get.output(), get.errors());
+        }
+    }
+
+    /// Elections are random, so this continues until a replaced member and a remaining one have died as the leader.
+    private void killLeadersOfBothImages(int replaced) {
+        Set<Boolean> wasReplaced = new HashSet<>();
+        for (int kills = 0; wasReplaced.size() < 2; kills++) {
+            assertTrue(kills < MAX_KILLS, "only members of one image were elected");
+            Member leader = cluster.leader();
+            leader.container().kill();
+            wasReplaced.add(leader.number() <= replaced);
+            set(otherThan(leader), "/mixed", "written without " + leader.name());
+            leader.container().startAgain();
+            cluster.awaitHealthy();
         }
     }
 
