@@ -109,7 +109,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <microraft.version>0.7</microraft.version>
+    <microraft.version>0.9</microraft.version>
     <mime4j.version>0.8.16</mime4j.version>
     <!-- newer than the one that gRPC asks for -->
     <netty.version>4.2.21.Final</netty.version>
@@ -683,7 +683,7 @@
         <artifactId>microraft</artifactId>
         <version>${microraft.version}</version>
         <exclusions>
-          <!-- its POM drags build-time jars along; the engine itself needs slf4j only -->
+          <!-- It needs only slf4j, which Muster brings in a newer version -->
           <exclusion>
             <groupId>*</groupId>
             <artifactId>*</artifactId>

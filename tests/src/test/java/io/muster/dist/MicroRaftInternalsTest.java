@@ -39,7 +39,7 @@ class MicroRaftInternalsTest {
                 words("""
                         canSendAfter/1 commit/1 commitIndex/0 dropUncommitted/1 endsElection/1 entriesKept/1 follow/1
                         handle/1 hasEntry/1 hasThirdMember/0 heartbeatReceived/2 install/1 isCandidate/0
-                        isHandingOver/0 isLeader/0 isOneOfTwo/0 isStuckInPreVote/0 isTerminated/0 isVoter/0
+                        isHandingOver/0 isLeader/0 isOneOfTwo/0 isTerminated/0 isVoter/0
                         lastApplied/0 lastIndex/0 lastResponse/1 lastTerm/0 leader/0 leaderHeartbeatReceived/1
                         matchIndex/1 metaAt/1 models/0 node/0 operation/1 otherVoters/0 progress/0 resumeAfter/2
                         role/0 runPreVote/0 self/0 sendFromTheBeginning/1 setSnapshot/2 snapshot/0 snapshotIndex/0
@@ -65,12 +65,12 @@ class MicroRaftInternalsTest {
                         RaftNodeImpl.applyLogEntries RaftNodeImpl.getCommittedMembers RaftNodeImpl.getEffectiveMembers
                         RaftNodeImpl.getLocalEndpoint RaftNodeImpl.getModelFactory RaftNodeImpl.getStatus
                         RaftNodeImpl.getTerm RaftNodeImpl.handle RaftNodeImpl.installSnapshot
-                        RaftNodeImpl.isLeaderHeartbeatTimeoutElapsed RaftNodeImpl.leader
+                        RaftNodeImpl.leader
                         RaftNodeImpl.leaderHeartbeatReceived RaftNodeImpl.revertGroupMembers RaftNodeImpl.runPreVote
                         RaftNodeImpl.sendAppendEntriesRequest RaftNodeImpl.setStatus RaftNodeImpl.state
                         RaftNodeImpl.toFollower RaftState.commitIndex RaftState.committedGroupMembers
                         RaftState.isVotingMember RaftState.lastApplied RaftState.leader RaftState.leaderState
-                        RaftState.leadershipTransferState RaftState.log RaftState.preCandidateState
+                        RaftState.leadershipTransferState RaftState.log
                         RaftState.remoteMembers RaftState.remoteVotingMembers RaftState.role RaftState.term
                         RaftState.votedEndpoint RaftTermState.getLeaderEndpoint RaftTermState.getTerm
                         """),

@@ -7,7 +7,7 @@ import java.util.List;
 
 /// A voter that never votes. It makes the engine require a majority in groups of 4, 6 or 8 voters too.
 ///
-/// For an even number of voters, MicroRaft 0.7 lets half of them commit an entry or confirm a read, because
+/// For an even number of voters, MicroRaft lets half of them commit an entry or confirm a read, because
 /// each election takes one voter more. If that half then loses its disks, acknowledged writes may be lost.
 /// For an odd number of voters it requires a majority, and a majority of n + 1 equals a majority of n when
 /// n is even. So the engine is told of one more voter, which is never there. This voter is in no log, no

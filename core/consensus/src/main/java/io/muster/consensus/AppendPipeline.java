@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
-/// Lets the engine send new entries to a distant follower before earlier ones are acknowledged. MicroRaft 0.7 has one
+/// Lets the engine send new entries to a distant follower before earlier ones are acknowledged. MicroRaft has one
 /// request in flight, so a write would take up to two round trips. For the engine's thread.
 ///
 /// The engine still builds the requests and counts the responses. After a rejection, it continues from the last

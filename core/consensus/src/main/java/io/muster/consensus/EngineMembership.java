@@ -34,7 +34,7 @@ final class EngineMembership {
 
     /// Starts a step, if the engine is ready for it. For the engine's thread.
     ///
-    /// While this member hands over leadership, there is none: MicroRaft 0.7 fails when the one that shall
+    /// While this member hands over leadership, there is none: MicroRaft fails when the one that shall
     /// lead is removed.
     void take(GroupStep step, long member, Runnable onDone) {
         if (node.isHandingOver()) {

@@ -260,15 +260,6 @@ final class EngineNode {
         }
     }
 
-    /// Whether a pre-vote of this member is still open although a leader was elected, and that leader is
-    /// silent.
-    boolean isStuckInPreVote() {
-        return role() == RaftRole.FOLLOWER
-                && leader() != null
-                && state().preCandidateState() != null
-                && node.isLeaderHeartbeatTimeoutElapsed();
-    }
-
     boolean isCandidate() {
         return role() == RaftRole.CANDIDATE;
     }

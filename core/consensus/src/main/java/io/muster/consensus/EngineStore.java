@@ -20,9 +20,8 @@ import java.util.function.LongSupplier;
 
 /// The engine's store on disk.
 ///
-/// The engine logs a failed flush, continues, and later acknowledges entries that were never flushed. So no
-/// method here fails towards the engine: after the first fault of any kind, the process halts before
-/// control returns.
+/// After a failed write, the engine stops its node but leaves the process running. So the member halts at the first
+/// fault of any kind, before control returns to the engine.
 final class EngineStore implements RaftStore {
     private final Storage storage;
     private final Consumer<Throwable> halt;

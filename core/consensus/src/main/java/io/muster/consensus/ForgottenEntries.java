@@ -6,7 +6,7 @@ import io.microraft.model.message.RaftMessage;
 /// The repair of a leader's view of a follower that has lost entries it acknowledged, because it has lost
 /// its disk.
 ///
-/// MicroRaft 0.7 relies on the acknowledgement and never sends earlier entries, so such a follower gets
+/// MicroRaft relies on the acknowledgement and never sends earlier entries, so such a follower gets
 /// nothing more from this leader. Here, the follower counts as empty and gets the log from the beginning.
 final class ForgottenEntries {
     private ForgottenEntries() {}

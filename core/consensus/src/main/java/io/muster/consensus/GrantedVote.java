@@ -9,7 +9,7 @@ import java.time.Clock;
 
 /// What this member owes to those that it has granted a vote or a pre-vote. For the engine's thread.
 ///
-/// After a vote, Raft requires to wait for the outcome of the election. MicroRaft 0.7 does not wait. If it knows no
+/// After a vote, Raft requires to wait for the outcome of the election. MicroRaft does not wait. If it knows no
 /// leader at its next heartbeat, it requests pre-votes for the next term. Other members that know no leader grant
 /// them. The leader that was just elected then loses its lead, and the writes that it has accepted stay unanswered.
 ///

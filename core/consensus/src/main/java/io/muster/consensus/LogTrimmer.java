@@ -7,7 +7,7 @@ import java.util.Collections;
 /// thread.
 ///
 /// The engine drops entries only for a snapshot, so it gets a [mark][SnapshotMarks] instead. This class sets each mark
-/// before the engine would take a snapshot itself: MicroRaft 0.7 ignores the size of entries, and assumes that the
+/// before the engine would take a snapshot itself: MicroRaft ignores the size of entries, and assumes that the
 /// last entries before a snapshot are in its log, even if an installed snapshot has replaced them.
 final class LogTrimmer {
     // Members that lag further behind are served from disk.

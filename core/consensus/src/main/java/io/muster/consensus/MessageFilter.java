@@ -1,6 +1,5 @@
 package io.muster.consensus;
 
-import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.PreVoteResponse;
@@ -11,13 +10,13 @@ import io.microraft.model.message.RaftMessage;
 final class MessageFilter {
     private final EngineNode node;
     private final DiskSpaceGate spaceGate;
-    private final SnapshotBoundary boundary;
     private final CommittedEntries committed;
+    // The last index of the append request that the engine is handling.
+    private long requestEnd;
 
-    MessageFilter(EngineNode node, EngineStore store, DiskSpaceGate spaceGate, SnapshotBoundary boundary) {
+    MessageFilter(EngineNode node, EngineStore store, DiskSpaceGate spaceGate) {
         this.node = node;
         this.spaceGate = spaceGate;
-        this.boundary = boundary;
         this.committed = new CommittedEntries(node, store);
     }
 
@@ -25,9 +24,11 @@ final class MessageFilter {
         if (message instanceof AppendEntriesRequest request) {
             committed.check(request);
             if (spaceGate.admits(request)) {
-                boundary.handle(RisingCommit.instead(request, node));
+                requestEnd =
+                        request.getPreviousLogIndex() + request.getLogEntries().size();
+                node.handle(request);
             } else {
-                spaceGate.takeForASignOfLife(request);
+                takeForHeartbeat(request);
             }
         } else if (!isStale(message, node.term())) {
             learnTerm(message, node);
@@ -37,7 +38,27 @@ final class MessageFilter {
 
     /// Passes on a request without its entries.
     void takeForHeartbeat(AppendEntriesRequest request) {
+        requestEnd = 0;
         spaceGate.takeForASignOfLife(request);
+    }
+
+    /// The message to send instead of the engine's: it acknowledges nothing beyond the end of the request.
+    ///
+    /// The engine acknowledges its commit index if a request begins before it. A leader that has lost committed
+    /// entries would count that for its own entries, which [CommittedEntries] has never compared.
+    RaftMessage limited(RaftMessage message) {
+        if (!(message instanceof AppendEntriesSuccessResponse response) || response.getLastLogIndex() <= requestEnd) {
+            return message;
+        }
+        return node.models()
+                .createAppendEntriesSuccessResponseBuilder()
+                .setGroupId(response.getGroupId())
+                .setSender(response.getSender())
+                .setTerm(response.getTerm())
+                .setLastLogIndex(requestEnd)
+                .setQuerySequenceNumber(response.getQuerySequenceNumber())
+                .setFlowControlSequenceNumber(response.getFlowControlSequenceNumber())
+                .build();
     }
 
     /// Takes over a newer term from a refused pre-vote, which the engine ignores. If this member has the
@@ -50,15 +71,8 @@ final class MessageFilter {
         }
     }
 
-    /// Whether a message acknowledges a request of an earlier term. The engine does not check this. It
-    /// would count entries that have been removed since, and answer queries by responses to other queries
-    /// with the same number. A pre-vote granted for the current term would count for the next one.
+    /// Whether a message grants a pre-vote for a term that has begun. The engine would count it for the next one.
     static boolean isStale(RaftMessage message, int term) {
-        if (message instanceof PreVoteResponse preVote) {
-            return preVote.isGranted() && preVote.getTerm() <= term;
-        }
-        boolean acknowledges =
-                message instanceof AppendEntriesSuccessResponse || message instanceof AppendEntriesFailureResponse;
-        return acknowledges && message.getTerm() < term;
+        return message instanceof PreVoteResponse preVote && preVote.isGranted() && preVote.getTerm() <= term;
     }
 }

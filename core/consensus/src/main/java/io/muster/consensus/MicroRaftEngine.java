@@ -1,5 +1,6 @@
 package io.muster.consensus;
 
+import io.microraft.QueryPolicy;
 import io.microraft.RaftNode;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
@@ -8,6 +9,7 @@ import io.muster.storage.Halt;
 import io.muster.storage.Storage;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -15,9 +17,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The implementation of [RaftEngine] with MicroRaft 0.7. The classes around it document how to use
+/// The implementation of [RaftEngine] with MicroRaft. The classes around it document how to use
 /// MicroRaft safely: [EngineClock], [EngineStore], [EngineStateMachine], [MessageFilter],
-/// [SnapshotBoundary], [LostLeader], [UndecidedElection], [GrantedVote], [ReadIndexRounds],
+/// [UndecidedElection], [GrantedVote],
 /// [EngineMembership], [Reconfiguration], [AbsentVoter], [EmptyLog], [FirstElection], [ForgottenEntries],
 /// [StateTransfer].
 public final class MicroRaftEngine implements RaftEngine {
@@ -38,7 +40,7 @@ public final class MicroRaftEngine implements RaftEngine {
     private final EngineNode node;
     private final EmptyLog emptyLog;
     private final FirstElection firstElection;
-    private final LostLeader lostLeader;
+    private final MessageFilter filter;
     private final SilentVoters silentVoters;
     private final LeaderAppends leaderAppends;
     private final DiskWait diskWait;
@@ -50,7 +52,6 @@ public final class MicroRaftEngine implements RaftEngine {
     private final AppendPipeline pipeline;
     private final MessageInbox inbox;
     private final AnnouncedPauses pauses;
-    private final ReadIndexRounds reads;
     private final EngineMembership membership;
     private final Replica replica;
     private final ElectionLog roles;
@@ -105,7 +106,7 @@ public final class MicroRaftEngine implements RaftEngine {
         this.leaderAppends = new LeaderAppends(node, thread, replica, unapplied, spaceGate);
         this.emptyLog = new EmptyLog(node, recovered, store::setLacking);
         this.firstElection = new FirstElection(node, recovered, scheduler::nanoTime);
-        this.lostLeader = new LostLeader(node);
+        this.filter = new MessageFilter(node, store, spaceGate);
         this.silentVoters = new SilentVoters(node, clock, clock.engineSeconds(settings.election()) * 1000);
         this.heartbeat = new SlowDiskHeartbeat(
                 node, clock, diskWait, storage.log()::syncs, settings.diskWaitMax(), outbox, scheduler);
@@ -117,7 +118,7 @@ public final class MicroRaftEngine implements RaftEngine {
                 thread,
                 machine,
                 store,
-                new MessageFilter(node, store, spaceGate, new SnapshotBoundary(node, transport::send)),
+                filter,
                 storage,
                 replica,
                 settings,
@@ -129,7 +130,6 @@ public final class MicroRaftEngine implements RaftEngine {
         this.pipeline = new AppendPipeline(node, outbox, scheduler::nanoTime, transport::send);
         this.inbox = new MessageInbox(thread, this::hear);
         this.pauses = new AnnouncedPauses(node, clock, settings, thread.loop(), outbox);
-        this.reads = new ReadIndexRounds(node.node(), thread);
         this.membership = new EngineMembership(node, clock);
         storage.forgetRecoveredEntries();
     }
@@ -139,7 +139,6 @@ public final class MicroRaftEngine implements RaftEngine {
         heartbeat.start(watchdog);
         repeat(
                 () -> {
-                    lostLeader.tick();
                     silentVoters.tick();
                     leadership.tick();
                     slowVoters.tick();
@@ -182,7 +181,23 @@ public final class MicroRaftEngine implements RaftEngine {
 
     @Override
     public void readIndex(LongConsumer index, Runnable refused) {
-        thread.submit(() -> reads.ask(index, refused));
+        thread.submit(() -> thread.withoutQueueing(() -> query(index, refused)));
+    }
+
+    private void query(LongConsumer index, Runnable refused) {
+        var _ = node.node()
+                .query(
+                        EngineStateMachine.ReadBarrier.INSTANCE,
+                        QueryPolicy.LINEARIZABLE,
+                        Optional.empty(),
+                        Optional.empty())
+                .whenComplete((result, fault) -> {
+                    if (fault == null) {
+                        index.accept(result.getCommitIndex());
+                    } else {
+                        refused.run();
+                    }
+                });
     }
 
     @Override
@@ -246,7 +261,7 @@ public final class MicroRaftEngine implements RaftEngine {
 
     // The transport is created first.
     private RaftMessage limited(RaftMessage response) {
-        return CommitHint.addTo(emptyLog.limited(response), node.commitIndex());
+        return CommitHint.addTo(emptyLog.limited(filter.limited(response)), node.commitIndex());
     }
 
     private RaftMessage instead(long to, RaftMessage message) {

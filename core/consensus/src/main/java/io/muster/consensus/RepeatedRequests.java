@@ -9,7 +9,7 @@ import java.util.Map;
 
 /// Keeps the engine from repeating a large append request that is still in transit. For the engine's thread.
 ///
-/// MicroRaft 0.7 repeats a request at every heartbeat until it has a response. If the link needs longer than that
+/// MicroRaft repeats a request at every heartbeat until it has a response. If the link needs longer than that
 /// for one request, the copies fill it, and the follower never catches up. So the copies become heartbeats. A link
 /// keeps the order, so the response to one of them shows that the request has arrived or is lost.
 final class RepeatedRequests {

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /// The repair of the leader's quorum check.
 ///
-/// MicroRaft 0.7 counts the responses of learners in it. A leader that reaches a learner but too few voters
+/// MicroRaft counts the responses of learners in it. A leader that reaches a learner but too few voters
 /// would stay the leader, although it can commit nothing, and would report that the cluster has a leader.
 final class SilentVoters {
     private static final Logger LOG = LoggerFactory.getLogger(SilentVoters.class);

@@ -223,8 +223,8 @@ final class SnapshotReceiver {
         }
     }
 
-    // Each uncommitted entry is in the snapshot or contradicts it. MicroRaft 0.7 would not roll back a membership
-    // change among them.
+    // Each uncommitted entry is in the snapshot or contradicts it. The engine would remove them too, but in the WAL
+    // their truncation must precede the record of the snapshot.
     private void dropUncommitted() {
         if (node.lastIndex() > node.commitIndex()) {
             node.truncateFrom(node.commitIndex() + 1);

@@ -2,7 +2,7 @@ package io.muster.consensus;
 
 /// The repair of what the engine does after an election without a winner.
 ///
-/// MicroRaft 0.7 calls another election at once, in the next term. A candidate that cannot reach the present
+/// MicroRaft calls another election at once, in the next term. A candidate that cannot reach the present
 /// leader does so forever. As soon as the two meet, its newer term deposes the leader, and it may have called
 /// two more elections before the others have elected the next one. So this candidate first asks for pre-votes
 /// again. The other members refuse them as long as they have a leader.

@@ -3,8 +3,10 @@ package io.muster.consensus;
 import static io.muster.consensus.BenchNode.MODELS;
 import static io.muster.consensus.BenchNode.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.microraft.exception.RaftStoreException;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.persistence.NopRaftStore;
@@ -17,18 +19,14 @@ import org.junit.jupiter.api.Test;
 /// A follower's disk fails once, as disks do: who forces again is told that all is well. That [EngineStore] halts the
 /// member instead is seen in `MemberFaultTest`.
 class FailedFlushTest {
-    private boolean flushed;
-
     private final BenchNode bench = BenchNode.founded(failing());
 
-    /// Why the store never fails towards the engine. If this fails, the engine has learned it.
     @Test
-    void theEngineAloneAcknowledgesWhatItCouldNotFlush() {
+    void entriesThatWereNotFlushedAreNeverAcknowledged() {
+        assertThrows(RaftStoreException.class, () -> bench.receive(append()));
         bench.receive(append());
         assertEquals(0, acknowledged());
-        bench.receive(append());
-        assertEquals(1, acknowledged());
-        assertFalse(flushed, "it had been flushed in between");
+        assertTrue(bench.inner().isTerminated());
     }
 
     private long acknowledged() {

@@ -14,29 +14,21 @@ import org.junit.jupiter.api.Test;
 class LostLeaderTest {
     private final BenchNode bench = BenchNode.restored(1, 10, 1, List.of());
 
-    /// Why the remedy is there. If this fails, the engine has learned it, and the remedy can go.
-    @Test
-    void theEngineAloneNeverMissesTheLeader() {
-        followSecond();
-        bench.clock.advance(Duration.ofHours(1));
-        new HeartbeatTask(bench.node).run();
-        bench.tasks.runAll();
-        assertEquals(0, preVotes());
-        assertEquals(SECOND, bench.node.getLeaderEndpoint());
-    }
-
     @Test
     void aLeaderThatIsSilentForTooLongIsMissed() {
         followSecond();
-        LostLeader lostLeader = new LostLeader(bench.inner());
-        lostLeader.tick();
+        heartbeat();
         assertEquals(0, preVotes());
         bench.clock.advance(Duration.ofHours(1));
-        lostLeader.tick();
+        heartbeat();
+        assertEquals(2, preVotes());
+        heartbeat();
+        assertEquals(2, preVotes());
+    }
+
+    private void heartbeat() {
+        new HeartbeatTask(bench.node).run();
         bench.tasks.runAll();
-        assertEquals(2, preVotes());
-        lostLeader.tick();
-        assertEquals(2, preVotes());
     }
 
     private void followSecond() {

@@ -12,36 +12,19 @@ import io.microraft.model.message.AppendEntriesSuccessResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ReadIndexRoundsTest {
     private final BenchNode bench = BenchNode.founded();
-
-    /// Why there are rounds at all. If this fails, the engine has learned it, and they can go.
-    @Test
-    void theEngineAloneReleasesAQueryByAnAcknowledgementThatIsOlder() {
-        lead();
-        var older = query();
-        AppendEntriesSuccessResponse acknowledgement = acknowledgementOf(bench.lastSent(AppendEntriesRequest.class));
-        // The acknowledgement is on its way, and from here on another may lead, when the younger query is made.
-        var younger = query();
-        bench.receive(acknowledgement);
-        assertTrue(older.isDone());
-        assertTrue(younger.isDone(), "released by what was said before it was asked");
-    }
+    private final List<String> told = new ArrayList<>();
 
     @Test
     void whoeverAsksWhileARoundIsUnderWayWaitsForTheNext() {
         lead();
-        ReadIndexRounds rounds = new ReadIndexRounds(bench.node, bench.tasks);
-        List<String> told = new ArrayList<>();
-        rounds.ask(_ -> told.add("older"), () -> told.add("refused"));
-        bench.tasks.runAll();
+        query("older");
         AppendEntriesRequest first = bench.lastSent(AppendEntriesRequest.class);
-        rounds.ask(_ -> told.add("younger"), () -> told.add("refused"));
-        rounds.ask(_ -> told.add("youngest"), () -> told.add("refused"));
-        bench.tasks.runAll();
+        query("younger");
+        query("youngest");
 
         bench.receive(acknowledgementOf(first));
         assertEquals(List.of("older"), told);
@@ -56,19 +39,20 @@ class ReadIndexRoundsTest {
 
     @Test
     void whoAsksOneThatDoesNotLeadIsRefused() {
-        ReadIndexRounds rounds = new ReadIndexRounds(bench.node, bench.tasks);
-        List<String> told = new ArrayList<>();
-        rounds.ask(_ -> told.add("answered"), () -> told.add("refused"));
-        bench.tasks.runAll();
+        query("answered");
         assertEquals(List.of("refused"), told);
         assertFalse(told.contains("answered"));
     }
 
-    private CompletableFuture<?> query() {
-        var future = bench.node.query(
-                EngineStateMachine.ReadBarrier.INSTANCE, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty());
+    private void query(String name) {
+        var _ = bench.node
+                .query(
+                        EngineStateMachine.ReadBarrier.INSTANCE,
+                        QueryPolicy.LINEARIZABLE,
+                        Optional.empty(),
+                        Optional.empty())
+                .whenComplete((_, fault) -> told.add(fault == null ? name : "refused"));
         bench.tasks.runAll();
-        return future;
     }
 
     private void lead() {

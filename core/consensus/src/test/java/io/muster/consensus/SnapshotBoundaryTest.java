@@ -17,21 +17,10 @@ import org.junit.jupiter.api.Test;
 /// 2 leads in term 2.
 class SnapshotBoundaryTest {
     private final BenchNode bench = BenchNode.restored(1, 10, 1, List.of(entry(11, 1), entry(12, 1), entry(13, 1)));
-    private final SnapshotBoundary boundary =
-            new SnapshotBoundary(bench.inner(), (_, answer) -> bench.sent.add(answer));
-
-    /// Why the remedy is there. If this fails, the engine has learned it, and the remedy can go.
-    @Test
-    void theEngineAloneRefusesForeverWhatBeginsAtItsSnapshot() {
-        bench.receive(request(List.of(entry(11, 2))));
-        assertInstanceOf(AppendEntriesFailureResponse.class, bench.sent.getLast());
-        bench.receive(request(List.of()));
-        assertInstanceOf(AppendEntriesFailureResponse.class, bench.sent.getLast());
-    }
 
     @Test
     void entriesThatContradictTheLeadersAreTakenBack() {
-        handle(request(List.of(entry(11, 2))));
+        bench.receive(request(List.of(entry(11, 2))));
         assertEquals(11, acknowledged());
         assertEquals(11, bench.node.state().log().lastLogOrSnapshotIndex());
         assertEquals(2, bench.node.state().log().lastLogOrSnapshotTerm());
@@ -39,14 +28,14 @@ class SnapshotBoundaryTest {
 
     @Test
     void entriesThatAreThereAlreadyStay() {
-        handle(request(List.of(entry(11, 1), entry(12, 1))));
+        bench.receive(request(List.of(entry(11, 1), entry(12, 1))));
         assertEquals(12, acknowledged());
         assertEquals(13, bench.node.state().log().lastLogOrSnapshotIndex());
     }
 
     @Test
     void onlyWhatContradictsIsTakenBack() {
-        handle(request(List.of(entry(11, 1), entry(12, 2), entry(13, 2), entry(14, 2))));
+        bench.receive(request(List.of(entry(11, 1), entry(12, 2), entry(13, 2), entry(14, 2))));
         assertEquals(14, acknowledged());
         assertEquals(1, bench.node.state().log().getLogEntry(11).getTerm());
         assertEquals(2, bench.node.state().log().getLogEntry(12).getTerm());
@@ -54,7 +43,7 @@ class SnapshotBoundaryTest {
 
     @Test
     void aProbeLearnsHowFarTheMemberIs() {
-        handle(request(List.of()));
+        bench.receive(request(List.of()));
         assertEquals(10, acknowledged());
         assertEquals(SECOND, bench.node.getLeaderEndpoint());
         assertEquals(2, bench.node.state().term());
@@ -62,9 +51,25 @@ class SnapshotBoundaryTest {
     }
 
     @Test
+    void aRequestThatBeginsBeforeTheSnapshotIsAcknowledgedThroughIt() {
+        bench.receive(TransferMessages.probe(SECOND, 2, 8, 1)
+                .setLogEntries(List.of(entry(9, 1), entry(10, 1), entry(11, 2)))
+                .build());
+        assertEquals(10, acknowledged());
+    }
+
+    @Test
+    void aRequestThatEndsBeforeTheCommitIndexDoesNotLowerIt() {
+        bench.receive(TransferMessages.probe(SECOND, 2, 12, 1).build());
+        bench.receive(
+                TransferMessages.probe(SECOND, 2, 11, 1).setCommitIndex(13).build());
+        assertEquals(12, bench.inner().commitIndex());
+    }
+
+    @Test
     void aLeaderOfThePastIsRefused() {
-        handle(request(List.of(entry(11, 2))));
-        handle(MODELS.createAppendEntriesRequestBuilder()
+        bench.receive(request(List.of(entry(11, 2))));
+        bench.receive(MODELS.createAppendEntriesRequestBuilder()
                 .setGroupId(MessageKind.GROUP)
                 .setSender(SECOND)
                 .setTerm(1)
@@ -74,11 +79,6 @@ class SnapshotBoundaryTest {
                 .build());
         assertInstanceOf(AppendEntriesFailureResponse.class, bench.sent.getLast());
         assertEquals(2, bench.node.state().log().lastLogOrSnapshotTerm());
-    }
-
-    private void handle(AppendEntriesRequest request) {
-        bench.tasks.withoutQueueing(() -> boundary.handle(request));
-        bench.tasks.runAll();
     }
 
     private long acknowledged() {

@@ -52,6 +52,16 @@ class ContradictionTest {
         }
     }
 
+    /// This leader's entry 2 may be another one, or missing. An acknowledgement would count toward its quorum.
+    @Test
+    void aCommittedEntryIsNotAcknowledgedBeforeItIsCompared() throws Exception {
+        try (ScriptedMember follower = follower()) {
+            follower.receive(NEXT_LEADER.append(1, 1, 0));
+            var response = follower.awaitSent(AppendEntriesSuccessResponse.class, sent -> sent.getTerm() == 2);
+            assertEquals(1, response.getLastLogIndex());
+        }
+    }
+
     @Test
     void whatIsNotCommittedGivesWay() throws Exception {
         try (ScriptedMember follower = follower()) {

@@ -38,7 +38,7 @@ class EngineInPlaceTest {
     @TempDir
     private Path root;
 
-    /// [SnapshotBoundary]: it comes back with a snapshot of ten entries, and three more that nobody agreed on.
+    /// The member comes back with a snapshot of ten entries, and three more that nobody agreed on.
     @Test
     void aFollowerMeetsARequestThatBeginsAtItsSnapshot() throws Exception {
         EngineSettings settings = ScriptedMember.quiet(10);
@@ -54,7 +54,7 @@ class EngineInPlaceTest {
         }
     }
 
-    /// [LostLeader]: it is restarted while another leads, who then says nothing any more.
+    /// The member is restarted while another leads, who then says nothing any more.
     @Test
     void aFollowerThatWasRestartedMissesItsLeader() throws Exception {
         try (ScriptedMember member = ScriptedMember.start(root, 0)) {
@@ -92,7 +92,7 @@ class EngineInPlaceTest {
         }
     }
 
-    /// [ReadIndexRounds]: a read is asked for while another waits for an acknowledgement.
+    /// A read is asked for while another waits for an acknowledgement.
     @Test
     void aReadIsNotAnsweredByWhatWasAcknowledgedBeforeIt() throws Exception {
         try (ScriptedMember member = ScriptedMember.start(root, 0)) {

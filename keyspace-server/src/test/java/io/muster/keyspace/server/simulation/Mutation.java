@@ -84,6 +84,32 @@ record Mutation(String type, String method, MethodTransform change) {
         });
     }
 
+    /// The method reads another field of the same type instead of this one.
+    static Mutation fieldBecomes(String type, String method, String field, String other) {
+        return code(type, method, (builder, element) -> {
+            if (element instanceof FieldInstruction read
+                    && read.opcode() == Opcode.GETFIELD
+                    && read.name().equalsString(field)) {
+                builder.getfield(read.owner().asSymbol(), other, read.typeSymbol());
+            } else {
+                builder.with(element);
+            }
+        });
+    }
+
+    /// The method leaves a reference field as it is.
+    static Mutation fieldIsKept(String type, String method, String field) {
+        return code(type, method, (builder, element) -> {
+            if (element instanceof FieldInstruction write
+                    && write.opcode() == Opcode.PUTFIELD
+                    && write.name().equalsString(field)) {
+                builder.pop2();
+            } else {
+                builder.with(element);
+            }
+        });
+    }
+
     /// A call of an interface that returns a long returns zero.
     static Mutation callIsZero(String type, String method, String called) {
         return callBecomes(type, method, called, code -> code.pop().lconst_0());

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.simulation;
 
+import java.lang.classfile.CodeBuilder;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param text what is wrong, in words
 record PlantedBug(String name, String text, List<Mutation> mutations) {
+    private static final String ENGINE = "io.microraft.impl.";
     private static final List<PlantedBug> CORE = List.of(
             bug(
                     "forgotten-vote",
@@ -68,16 +70,22 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "stale-acknowledgements",
                     "Acknowledgements of earlier terms count.",
-                    Mutation.returns("consensus.MessageFilter", "isStale", 0)),
+                    Mutation.callBecomes(
+                            ENGINE + "handler.AppendEntriesSuccessResponseHandler",
+                            "handleResponse",
+                            "getTerm",
+                            PlantedBug::currentTerm)),
             bug(
                     "shared-round",
                     "Reads join a round whose heartbeats are answered already.",
-                    Mutation.fieldIsZero("consensus.ReadIndexRounds", "startRound", "underWay")),
+                    Mutation.fieldBecomes(
+                            ENGINE + "state.QueryState", "addQuery", "waitingQueryBatch", "liveQueryBatch")),
             bug(
                     "kept-promotion",
                     "A learner whose promotion was taken back wants to lead.",
                     Mutation.returns("consensus.SnapshotReceiver", "dropUncommitted", 0),
                     Mutation.returns("consensus.SnapshotReceiver", "dropContradicted", 0),
+                    Mutation.callIsZero(ENGINE + "RaftNodeImpl", "installSnapshot", "lastLogOrSnapshotIndex"),
                     Mutation.returns("consensus.EngineNode", "isVoter", 1)),
             bug(
                     "early-promotion",
@@ -114,7 +122,7 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "stuck-pre-vote",
                     "A follower never calls an election again.",
-                    Mutation.returns("consensus.LostLeader", "tick", 0)),
+                    Mutation.fieldIsKept(ENGINE + "state.RaftState", "leader", "preCandidateState")),
             bug(
                     "ignored-term",
                     "A member does not learn from refused pre-votes that its term is old.",
@@ -126,7 +134,8 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "hidden-snapshot",
                     "A follower refuses entries right after its snapshot.",
-                    Mutation.returns("consensus.SnapshotBoundary", "beginsAtHiddenSnapshot", 0)),
+                    Mutation.callIsZero(
+                            ENGINE + "handler.AppendEntriesRequestHandler", "verifyLastLogEntry", "snapshotIndex")),
             bug(
                     "trusted-follower",
                     "A leader never sends again what a member had acknowledged and lost.",
@@ -181,6 +190,15 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
 
     static PlantedBug bug(String name, String text, Mutation... mutations) {
         return new PlantedBug(name, text, List.of(mutations));
+    }
+
+    // Replaces a response on the stack with the term of the handler's own node.
+    private static void currentTerm(CodeBuilder code) {
+        ClassDesc state = ClassDesc.of(ENGINE + "state.RaftState");
+        code.pop()
+                .aload(0)
+                .getfield(ClassDesc.of(ENGINE + "task.RaftNodeStatusAwareTask"), "state", state)
+                .invokevirtual(state, "term", MethodTypeDesc.ofDescriptor("()I"));
     }
 
     static PlantedBug named(String name) {
