@@ -147,7 +147,10 @@ public final class MembershipTasks {
                         : removal);
         return clients.onceCaughtUp(
                 () -> store.members().removed().contains(id)
-                        ? leaving.propose(new Command.ChangeMembers(new MemberChange.Remove(id), known.born(), true))
+                        ? onceDropped(
+                                id,
+                                leaving.propose(
+                                        new Command.ChangeMembers(new MemberChange.Remove(id), known.born(), true)))
                         : remove(id, true, leaving),
                 failure -> failure);
     }
@@ -207,12 +210,13 @@ public final class MembershipTasks {
     }
 
     private CompletableFuture<CommandOutcome> remove(long id, boolean strict, Proposal proposal) {
-        var change = new MemberChange.Remove(id);
+        return ifSafe(new MemberChange.Remove(id), strict, command -> onceDropped(id, proposal.propose(command)));
+    }
+
+    private CompletableFuture<CommandOutcome> onceDropped(long id, CompletableFuture<CommandOutcome> decision) {
         return id == initial.self().id()
-                ? ifSafe(change, strict, command -> groupChanges.ofSelf(proposal.propose(command), known.gone()))
-                : ifSafe(change, strict, proposal)
-                        .thenCompose(outcome ->
-                                groupChanges.await(group -> !group.members().contains(id), outcome));
+                ? groupChanges.ofSelf(decision, known.gone())
+                : groupChanges.ofOther(id, decision);
     }
 
     private CompletableFuture<CommandOutcome> decide(MemberChange change, boolean strict) {
@@ -256,7 +260,9 @@ public final class MembershipTasks {
                             ? "the removal of member " + Long.toHexString(id)
                             : "a new member");
         }
-        return CompletableFuture.completedFuture(new MembershipOutcome(verdict, store.index()));
+        var rejection =
+                CompletableFuture.<CommandOutcome>completedFuture(new MembershipOutcome(verdict, store.index()));
+        return change instanceof MemberChange.Remove(long id) ? onceDropped(id, rejection) : rejection;
     }
 
     public boolean isLearner() {

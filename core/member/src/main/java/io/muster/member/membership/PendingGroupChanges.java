@@ -18,15 +18,18 @@ import java.util.function.Supplier;
 /// may be switched off.
 final class PendingGroupChanges {
     private static final Failure TIMED_OUT = new Failure(ErrorCode.RAFT_INTERNAL, "etcdserver: request timed out", 0);
+    private static final CommandOutcome NOTIFIED = new MembershipOutcome(MemberVerdict.DONE, 0);
 
     private final Supplier<Group> group;
     private final long patienceNanos;
     private final Scheduler scheduler;
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
+    private volatile boolean closed;
 
     private record Waiting(
             Predicate<Group> followed,
             CommandOutcome outcome,
+            Failure otherwise,
             long deadline,
             CompletableFuture<CommandOutcome> answer) {}
 
@@ -38,29 +41,48 @@ final class PendingGroupChanges {
 
     /// Completes with `outcome` when the Raft group has followed, or at once if the change was rejected.
     CompletableFuture<CommandOutcome> await(Predicate<Group> followed, CommandOutcome outcome) {
-        if (!(outcome instanceof MembershipOutcome decided && decided.verdict() == MemberVerdict.DONE)) {
-            return CompletableFuture.completedFuture(outcome);
-        }
-        CompletableFuture<CommandOutcome> answer = new CompletableFuture<>();
-        waiting.add(new Waiting(followed, outcome, scheduler.nanoTime() + patienceNanos, answer));
-        return answer;
+        return is(MemberVerdict.DONE, outcome)
+                ? enqueue(followed, outcome, TIMED_OUT)
+                : CompletableFuture.completedFuture(outcome);
     }
 
-    /// The outcome of this member's own removal. The other members may drop it before it learns that the
-    /// removal is committed. Their removal notice then counts as success.
+    /// The outcome of another member's removal. A repeated request waits too, because its caller takes the response
+    /// that the member was removed already for a success.
+    CompletableFuture<CommandOutcome> ofOther(long id, CompletableFuture<CommandOutcome> decision) {
+        return decision.thenCompose(outcome -> isRemoval(outcome)
+                ? enqueue(now -> !now.members().contains(id), outcome, TIMED_OUT)
+                : CompletableFuture.completedFuture(outcome));
+    }
+
+    /// The outcome of this member's own removal. It does not receive the entry that drops it from the Raft group, so
+    /// only a removal notice counts as success. That may arrive before it learns of the decision, or instead.
     ///
     /// @param gone completes when a removal notice arrives
     CompletableFuture<CommandOutcome> ofSelf(CompletableFuture<CommandOutcome> decision, CompletableFuture<Void> gone) {
-        CompletableFuture<CommandOutcome> notified = gone.thenApply(_ -> new MembershipOutcome(MemberVerdict.DONE, 0));
+        CompletableFuture<CommandOutcome> response = new CompletableFuture<>();
+        var _ = gone.thenRun(() -> response.complete(NOTIFIED));
+        var _ = decision.thenCompose(outcome -> isRemoval(outcome) || outcome instanceof Failure
+                        ? enqueue(_ -> gone.isDone(), NOTIFIED, outcome instanceof Failure own ? own : TIMED_OUT)
+                        : CompletableFuture.completedFuture(outcome))
+                .thenAccept(response::complete);
+        return response;
+    }
+
+    private static boolean isRemoval(CommandOutcome outcome) {
+        return is(MemberVerdict.DONE, outcome) || is(MemberVerdict.REMOVED, outcome);
+    }
+
+    private static boolean is(MemberVerdict verdict, CommandOutcome outcome) {
+        return outcome instanceof MembershipOutcome decided && decided.verdict() == verdict;
+    }
+
+    private CompletableFuture<CommandOutcome> enqueue(
+            Predicate<Group> followed, CommandOutcome outcome, Failure otherwise) {
         CompletableFuture<CommandOutcome> answer = new CompletableFuture<>();
-        var _ = notified.thenAccept(answer::complete);
-        var _ = decision.thenAccept(outcome -> {
-            if (outcome instanceof Failure) {
-                scheduler.after(patienceNanos, () -> answer.complete(outcome));
-            } else {
-                answer.complete(outcome);
-            }
-        });
+        waiting.add(new Waiting(followed, outcome, otherwise, scheduler.nanoTime() + patienceNanos, answer));
+        if (closed) {
+            answer.complete(otherwise);
+        }
         return answer;
     }
 
@@ -77,13 +99,14 @@ final class PendingGroupChanges {
                 next.answer.complete(next.outcome);
             } else if (scheduler.nanoTime() - next.deadline > 0) {
                 all.remove();
-                next.answer.complete(TIMED_OUT);
+                next.answer.complete(next.otherwise);
             }
         }
     }
 
     /// Fails all waiting requests.
     void close() {
-        waiting.forEach(left -> left.answer.complete(TIMED_OUT));
+        closed = true;
+        waiting.forEach(left -> left.answer.complete(left.otherwise));
     }
 }

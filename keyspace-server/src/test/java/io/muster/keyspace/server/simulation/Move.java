@@ -52,6 +52,7 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         HEAL("the network is whole"),
         ADD("member %d is asked to add another"),
         REMOVE("member %d is asked to remove member %d"),
+        RETIRE("member %d is asked to remove member %d, which is switched off at the response"),
         SPARE("a spare machine boots, to replace a member that is unreachable for %d ms, and starts after %d ms"),
         DESTROY("the machine of member %d is lost"),
         LAG("each task for v3 takes up to %d ms"),

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// The moves that change the members of a cluster or take their data.
 final class Operator {
@@ -34,6 +35,8 @@ final class Operator {
                 switch (move.kind()) {
                     case ADD -> member.isRunning() && nextMember <= MEMBERS_MAX;
                     case REMOVE -> member.isRunning() && mayRemove(member, move.number(1));
+                    case RETIRE ->
+                        member.isRunning() && (mayRemove(member, move.number(1)) || mayHalve(member, move.number(1)));
                     case SAVE -> member.isRunning() && !files.containsKey(move.number(1));
                     case EMPTY -> !member.isUp() && !member.hasLeft() && keepsQuorumWithout(member);
                     case ROT, ROT_END, LOSE_SECTOR, ROT_V3 ->
@@ -55,7 +58,8 @@ final class Operator {
         world.tell(move.text());
         switch (move.kind()) {
             case ADD -> add(member);
-            case REMOVE -> remove(member, move.number(1));
+            case REMOVE -> remove(member, move.number(1), _ -> {});
+            case RETIRE -> remove(member, move.number(1), SimulatedMember::switchOff);
             case SAVE -> world.clients().backUp(member, file -> files.putIfAbsent(move.number(1), file));
             case EMPTY -> member.loseDisk();
             case ROT, ROT_END, LOSE_SECTOR, ROT_V3 -> member.spoilDisk(move);
@@ -136,9 +140,37 @@ final class Operator {
         return leaving != null && !unwanted.contains(id) && via.hasLog() && keepsQuorum(via.history(), leaving);
     }
 
-    private void remove(SimulatedMember via, long id) {
+    // Two voters have no quorum without one of them, until the removal is complete.
+    private boolean mayHalve(SimulatedMember via, long id) {
+        SimulatedHistory history = via.history();
+        return unwanted.isEmpty()
+                && world.members().size() == 2
+                && world.member(id) != null
+                && world.members().stream().allMatch(each -> each.data().hasCaughtUp(history));
+    }
+
+    private void remove(SimulatedMember via, long id, Consumer<SimulatedMember> onSuccess) {
         unwanted.add(id);
-        world.clients().change(via, MemberProbe.change(via.member(), new MemberChange.Remove(id)));
+        var change = MemberProbe.change(via.member(), new MemberChange.Remove(id));
+        world.clients().change(via, change);
+        var _ = change.thenAccept(outcome -> {
+            if (outcome instanceof MembershipOutcome decided && decided.verdict() == MemberVerdict.DONE) {
+                SimulatedHistory history = via.history();
+                // After the member's task, whose entries the history has not seen yet.
+                world.timeline().after(0, () -> {
+                    mustBeDropped(history, id);
+                    onSuccess.accept(Objects.requireNonNull(world.member(id)));
+                });
+            }
+        });
+    }
+
+    // A member also believes the removal notice of a history that a forced start has begun without it.
+    private void mustBeDropped(SimulatedHistory own, long id) {
+        if (world.histories().all().stream().noneMatch(history -> history.hasDropped(id))) {
+            throw new Violation("the removal of member " + id + " was acknowledged, but the group of " + own
+                    + " has not committed it");
+        }
     }
 
     private void add(SimulatedMember via) {

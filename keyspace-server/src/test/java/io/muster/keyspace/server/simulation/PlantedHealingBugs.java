@@ -19,6 +19,10 @@ final class PlantedHealingBugs {
                         "A member is removed before its successor has caught up.",
                         Mutation.returns("member.membership.Succession", "isReady", 1)),
                 bug(
+                        "unfinished-removal",
+                        "A removal is acknowledged while the Raft group still needs the member.",
+                        Mutation.returns("member.membership.PendingGroupChanges", "isRemoval", 0)),
+                bug(
                         "imagined-absence",
                         "The leader takes members that respond for absent.",
                         Mutation.returns("member.membership.Absences", "isUnreachable", 1)));

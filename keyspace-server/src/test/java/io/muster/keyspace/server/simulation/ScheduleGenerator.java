@@ -263,7 +263,7 @@ final class ScheduleGenerator {
                     separateTheNewcomer(one, at + logUniform(50, 3_000), until + 3_000);
                 }
             }
-            case REMOVE -> moves.add(Move.of(at, kind, other, one));
+            case REMOVE -> moves.add(Move.of(at, at % 2 == 0 ? kind : Kind.RETIRE, until % 2 == 0 ? other : one, one));
             case THROTTLE -> {
                 // It falls behind, and then catches up slowly.
                 moves.add(Move.of(at, Kind.KILL, one));

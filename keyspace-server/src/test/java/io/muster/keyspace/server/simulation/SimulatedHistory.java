@@ -23,6 +23,7 @@ final class SimulatedHistory {
     private final Map<Long, Long> missing = new HashMap<>();
     private final Set<Long> committedMembers = new HashSet<>();
     private Set<Long> voters;
+    private Set<Long> committedVoters;
     private Set<Long> previousVoters = Set.of();
     private long groupIndex;
     private boolean mayLackQuorum;
@@ -33,6 +34,7 @@ final class SimulatedHistory {
         this.origin = origin;
         this.log = log;
         this.voters = new TreeSet<>(world.founders());
+        this.committedVoters = voters;
     }
 
     Origin origin() {
@@ -59,6 +61,9 @@ final class SimulatedHistory {
             }
             Set<Long> before = index < groupIndex ? previousVoters : probe.voters();
             voters = probe.voters();
+            if (index >= groupIndex) {
+                committedVoters = voters;
+            }
             Set<Long> holders = holders(index, term);
             if (!isQuorum(holders, voters) && !isQuorum(holders, before)) {
                 throw new Violation("member " + member + " has applied entry " + index + ", which only members "
@@ -103,6 +108,11 @@ final class SimulatedHistory {
 
     boolean isRemoved(long member) {
         return log.image().members().removed().contains(member);
+    }
+
+    /// Whether a member is removed, and a committed change of the group has taken its vote.
+    boolean hasDropped(long member) {
+        return isRemoved(member) && !committedVoters.contains(member);
     }
 
     /// Notes that a member leads, and checks whether it may.

@@ -222,6 +222,13 @@ final class SimulatedMember {
         }
     }
 
+    /// Cuts the power for good, because it was removed.
+    void switchOff() {
+        world.tell("member " + id() + " is switched off");
+        losePower();
+        left = true;
+    }
+
     /// Cuts the power, which loses what was not forced.
     void losePower() {
         if (process != null) {

@@ -90,7 +90,18 @@ final class Simulation {
                     ask(member, move);
                 }
             }
-            case ADD, REMOVE, SAVE, EMPTY, ROT, ROT_END, LOSE_SECTOR, ROT_V3, WIPE, RESTORE, FORCE_NEW_CLUSTER -> {
+            case ADD,
+                    REMOVE,
+                    RETIRE,
+                    SAVE,
+                    EMPTY,
+                    ROT,
+                    ROT_END,
+                    LOSE_SECTOR,
+                    ROT_V3,
+                    WIPE,
+                    RESTORE,
+                    FORCE_NEW_CLUSTER -> {
                 SimulatedMember member = world.member(move.number(0));
                 if (member != null) {
                     operator.perform(move, member);
