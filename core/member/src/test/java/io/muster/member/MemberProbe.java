@@ -1,6 +1,8 @@
 package io.muster.member;
 
 import io.muster.consensus.LogProbe;
+import io.muster.consensus.Operation;
+import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.membership.MemberChange;
@@ -9,6 +11,7 @@ import io.muster.member.v3.StoreBytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// A look into members, for simulations.
@@ -27,6 +30,12 @@ public final class MemberProbe {
     /// Changes the members without that wait.
     public static CompletableFuture<CommandOutcome> change(Member member, MemberChange change) {
         return member.parts().members.propose(change);
+    }
+
+    /// Proposes an entry that no client waits for. Requests would share entries, so a long log would take far more
+    // work.
+    public static void append(Member member, long number) {
+        member.engine().propose(Operation.Batch.of(0, number, List.of(new Command.Expire())), () -> {});
     }
 
     /// Reads the content of a snapshot.

@@ -90,6 +90,26 @@ public final class SimulatedNetwork {
         bytesASecond.clear();
     }
 
+    /// Whether the injected faults let two members exchange frames.
+    public boolean connects(long one, long other) {
+        return passes(one, other) && passes(other, one);
+    }
+
+    /// The longest time for a frame of this size in each direction.
+    public long roundTripNanos(long one, long other, int bytes) {
+        return transitNanos(new Way(one, other), bytes) + transitNanos(new Way(other, one), bytes);
+    }
+
+    /// Whether the rate of the links to a member is limited.
+    public boolean isThrottled(long to) {
+        return bytesASecond.containsKey(to);
+    }
+
+    private long transitNanos(Way way, int bytes) {
+        Integer rate = bytesASecond.get(way.to());
+        return usualNanos + slow.getOrDefault(way, 0L) + (rate == null ? 0 : TimeUnit.SECONDS.toNanos(bytes) / rate);
+    }
+
     private boolean passes(long from, long to) {
         return !cut.contains(new Way(from, to));
     }

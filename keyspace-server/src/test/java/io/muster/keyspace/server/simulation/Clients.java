@@ -71,10 +71,12 @@ final class Clients {
     /// Writes by way of a member, if that runs.
     ///
     /// @param goes the earliest millisecond at which it may expire
-    void write(SimulatedMember at, KeyCommand command, long goes) {
+    CompletableFuture<Outcome> write(SimulatedMember at, KeyCommand command, long goes) {
         world.tell("member " + at.id() + " is asked: " + command);
         lifetimes.put(valueOf(command), TimeUnit.MILLISECONDS.toNanos(goes));
-        await(at, MemberProbe.keyspaceOf(at.member()).submit(command), (outcome, answer) -> {
+        CompletableFuture<Outcome> response =
+                MemberProbe.keyspaceOf(at.member()).submit(command);
+        await(at, response, (outcome, answer) -> {
             if (outcome instanceof Event event) {
                 world.tell("it is acknowledged at index " + event.index() + ": " + text(command));
                 mustBeThere(command, event, answer);
@@ -82,6 +84,7 @@ final class Clients {
                 mustBeRecent((Failure) outcome, answer.floor());
             }
         });
+        return response;
     }
 
     /// Reads what every acknowledged write is in.

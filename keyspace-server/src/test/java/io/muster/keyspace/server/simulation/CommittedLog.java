@@ -6,6 +6,7 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.WatchRequest;
+import io.muster.keyspace.fixture.StoreImages;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.StoreImage;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -42,6 +44,9 @@ final class CommittedLog {
     private final Set<String> values = new HashSet<>();
     private final long firstStoreIndex;
     private final Map<Place, Written> ofParent = new HashMap<>();
+    private final Map<Long, Long> lastEmptyWrites = new HashMap<>();
+    private long v3Bytes;
+    private long highestIndex;
     private long firstBatch = Long.MAX_VALUE;
 
     /// The place of an entry in any log.
@@ -134,6 +139,32 @@ final class CommittedLog {
         return origin.index() + committed.size();
     }
 
+    /// The highest index that any log has had, committed or not.
+    long highestIndex() {
+        return Math.max(highestIndex, last());
+    }
+
+    /// The last committed entry in which a member has proposed a write without an effect; 0 if there is none.
+    long lastEmptyWriteOf(long member) {
+        return lastEmptyWrites.getOrDefault(member, 0L);
+    }
+
+    /// The size of the committed entries after an index.
+    long bytesAfter(long after) {
+        long bytes = 0;
+        for (long index = Math.max(after, origin.index()) + 1; index <= last(); index++) {
+            Written entry = Objects.requireNonNull(
+                    written.get(new Place(index, committedAt(index).term())));
+            bytes += entry.entry().payload().length;
+        }
+        return bytes;
+    }
+
+    /// The approximate size of a snapshot. A v3 store is about as large as the entries that wrote it.
+    long stateBytes() {
+        return StoreImages.encode(image()).length + origin.bytes().length + v3Bytes;
+    }
+
     /// The members that have ever written an entry.
     Set<Long> holders(long index, long term) {
         Written entry = written.get(new Place(index, term));
@@ -151,6 +182,7 @@ final class CommittedLog {
     /// The same for an entry that may not be on any disk yet.
     void exists(LogRecord.Entry entry, long previousTerm) {
         Place place = new Place(entry.index(), entry.term());
+        highestIndex = Math.max(highestIndex, entry.index());
         Written known = written.computeIfAbsent(place, _ -> new Written(previousTerm, entry, new TreeSet<>()));
         same(entry, known);
         if (known.previousTerm() == 0) {
@@ -194,6 +226,10 @@ final class CommittedLog {
             EntryProbe.V3Part part = entries.apply(index, new Entry(batch.time(), commands));
             if (part != null) {
                 v3().apply(part);
+                v3Bytes += batch.encoded().length;
+            }
+            if (commands.contains(new Command.Expire())) {
+                lastEmptyWrites.put(batch.origin(), index);
             }
             firstBatch = Math.min(firstBatch, index);
         }

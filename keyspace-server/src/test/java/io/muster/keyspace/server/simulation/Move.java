@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.simulation;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +13,9 @@ import java.util.stream.IntStream;
 /// @param millis the time since the beginning of the world
 /// @param numbers what the kind's text says, in its order
 record Move(long millis, Kind kind, List<Integer> numbers) {
+    /// As a move's first member: the one that leads at that time.
+    static final int LEADER = 0;
+
     /// The kinds of moves, with their numbers in words.
     enum Kind {
         WRITE("member %d is asked to write to key %d: command %d, living %d ms"),
@@ -20,6 +24,9 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         BACKUP("member %d is asked for all it has"),
         CALL("member %d gets v3 request %d"),
         WATCH("member %d gets v3 watcher %d"),
+        BURST("member %d is asked to append %d entries"),
+        EXPECT_WRITE("a connected quorum of intact voters must commit a write"),
+        PRODUCTION_SIZES("members have the sizes of production, and a snapshot count of %d"),
         KILL("member %d is killed"),
         POWER("member %d loses its power"),
         BLACKOUT("all members lose their power"),
@@ -48,6 +55,7 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         PAUSE("member %d stands still for %d ms"),
         CLOCK("the clock of member %d is wrong by %d ms"),
         CUT("nothing gets from member %d to member %d"),
+        ISOLATE("member %d and %d more are cut off from the others"),
         DELAY("all from member %d to member %d takes %d ms longer"),
         HEAL("the network is whole"),
         ADD("member %d is asked to add another"),
@@ -86,6 +94,21 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
 
     int number(int position) {
         return numbers.get(position);
+    }
+
+    /// Whether its first number stands for the leader.
+    boolean namesLeader() {
+        return kind.text.matches("[^%]*member %d.*") && number(0) == LEADER;
+    }
+
+    Move withFirst(int number) {
+        List<Integer> changed = new ArrayList<>(numbers);
+        changed.set(0, number);
+        return new Move(millis, kind, changed);
+    }
+
+    Move later(long delayMillis) {
+        return new Move(millis + delayMillis, kind, numbers);
     }
 
     /// What happens, in words.

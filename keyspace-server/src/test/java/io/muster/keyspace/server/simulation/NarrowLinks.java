@@ -65,7 +65,7 @@ final class NarrowLinks {
 
     void write(SimulatedMember member, int bytes) {
         String value = "large" + ++writes + "x".repeat(bytes);
-        world.clients().write(member, new Command.Set(Key.of("/large"), false, value, null, false), 0);
+        var _ = world.clients().write(member, new Command.Set(Key.of("/large"), false, value, null, false), 0);
     }
 
     private void expectLeader(SimulatedMember member, String expected) {

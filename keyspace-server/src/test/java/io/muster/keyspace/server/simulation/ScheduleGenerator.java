@@ -3,7 +3,9 @@ package io.muster.keyspace.server.simulation;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.server.simulation.Move.Kind;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
@@ -40,6 +42,10 @@ final class ScheduleGenerator {
     private static final List<Kind> MISTAKES = List.of(Kind.WIPE, Kind.RESTORE, Kind.FORCE_NEW_CLUSTER);
     private static final int FILES = 2;
 
+    private static final Set<Kind> REQUESTS =
+            EnumSet.of(Kind.WRITE, Kind.READ, Kind.USER, Kind.BACKUP, Kind.CALL, Kind.WATCH, Kind.SAVE);
+    private static final int CHECKS_MAX = 6;
+
     private final int members;
     private final RandomGenerator random;
     private final List<Move> moves = new ArrayList<>();
@@ -58,10 +64,24 @@ final class ScheduleGenerator {
             generator.moves.addAll(NarrowLinks.moves(generator.random, founders));
         } else if (Math.floorMod(seed, HEALING_SEEDS) == 0 && founders >= 3) {
             generator.heal();
+            generator.expectWrites();
         } else {
             generator.fill();
+            generator.expectWrites();
         }
         return new Schedule(seed, founders, generator.moves);
+    }
+
+    // A check lets the cluster recover before the next fault, so half of the schedules have none until the end.
+    private void expectWrites() {
+        List<Move> faults = moves.stream()
+                .filter(move -> move.millis() > 0 && !REQUESTS.contains(move.kind()))
+                .toList();
+        for (int i = faults.isEmpty() || random.nextBoolean() ? 0 : 1 + random.nextInt(CHECKS_MAX); i > 0; i--) {
+            long at = faults.get(random.nextInt(faults.size())).millis();
+            moves.add(Move.of(at + logUniform(1, 1_000) - 1, Kind.EXPECT_WRITE));
+        }
+        moves.add(Move.of(moves.stream().mapToLong(Move::millis).max().orElseThrow(), Kind.EXPECT_WRITE));
     }
 
     private void heal() {

@@ -22,6 +22,8 @@ final class Search {
     private long schedules;
     private long steps;
     private long acknowledged;
+    private Availability.Figures availability = Availability.Figures.NONE;
+    private long slowestSeed;
     private @Nullable Found found;
 
     /// What is wrong after a schedule.
@@ -85,6 +87,10 @@ final class Search {
         schedules++;
         steps += result.steps();
         acknowledged += result.acknowledged();
+        if (result.availability().worstRatio() > availability.worstRatio()) {
+            slowestSeed = schedule.seed();
+        }
+        availability = availability.plus(result.availability());
         if (result.violation() != null && found == null) {
             found = new Found(schedule, result.violation());
         }
@@ -96,6 +102,7 @@ final class Search {
 
     private synchronized @Nullable Found end() {
         tell();
+        out.accept(availability + " (seed " + slowestSeed + ")");
         return found;
     }
 

@@ -50,6 +50,11 @@ final class SimulatedHistory {
         return voters;
     }
 
+    /// The entry that [#voters] follow from.
+    long groupIndex() {
+        return groupIndex;
+    }
+
     /// Notes that a member has applied an entry, and checks whether it may be committed.
     void applied(long member, LogProbe probe, long index, long term) {
         int version = log.image().cluster().version();

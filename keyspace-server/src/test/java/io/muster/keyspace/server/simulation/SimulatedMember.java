@@ -1,7 +1,6 @@
 package io.muster.keyspace.server.simulation;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
-import io.muster.consensus.EngineSizes;
 import io.muster.consensus.LogProbe;
 import io.muster.consensus.Promise;
 import io.muster.host.loop.SimulatedProcess;
@@ -33,11 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// A machine of a simulated world with the member that runs on it, or does not at the moment.
 final class SimulatedMember {
     static final int WATCH_HISTORY = 100;
-    static final int SNAPSHOT_COUNT = 30;
+    static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     private static final long CLUSTER = 0xC1;
     private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
-    private static final EngineSizes SIZES = new EngineSizes(4096, 4096, 512);
 
     private final World world;
     private final MemberInfo info;
@@ -56,6 +54,8 @@ final class SimulatedMember {
     private int startedWith;
     private int forcedWith;
     private int mostSupported;
+    // Later entries cannot come from an earlier process.
+    private long highestIndexAtStart;
 
     /// @param member the program
     private record Running(Member member, LogProbe log) {}
@@ -129,6 +129,10 @@ final class SimulatedMember {
         }
         mostSupported = Math.max(mostSupported, maxVersion);
         startedWith = maxVersion;
+        highestIndexAtStart = world.histories().all().stream()
+                .mapToLong(each -> each.log().highestIndex())
+                .max()
+                .orElse(0);
         SimulatedProcess started = new SimulatedProcess(world.timeline(), random, this::check);
         process = started;
         // The previous process has lost its unflushed writes.
@@ -140,7 +144,7 @@ final class SimulatedMember {
                 data.disk(),
                 data.v3(),
                 MemberData.SEGMENTS,
-                SIZES,
+                world.sizes().engine(),
                 new Heap.Unmanaged(1L << 40),
                 world.network().of(started),
                 line -> halted(started, line));
@@ -278,6 +282,28 @@ final class SimulatedMember {
         return startedWith < maxVersion;
     }
 
+    /// Whether its process supports this cluster version.
+    boolean runsVersion(int version) {
+        return startedWith >= version;
+    }
+
+    /// Whether its process has applied the write with which a member that started without a log asks to count.
+    boolean wasReadmitted() {
+        long index = history().log().lastEmptyWriteOf(id());
+        return index > highestIndexAtStart && index <= applied();
+    }
+
+    /// Whether its disk is slow, its process is paused, or one of its threads is blocked for longer than this.
+    boolean isStalled(long nanos) {
+        return forceNanos > 0
+                || process().isPaused()
+                || process().delayedUntil() > world.timeline().nanos() + nanos;
+    }
+
+    int usualForceNanos() {
+        return usualForceNanos;
+    }
+
     boolean hasSupported(int version) {
         return mostSupported >= version;
     }
@@ -367,8 +393,8 @@ final class SimulatedMember {
                 new DataSettings(data.directory(), null, Retention.DEFAULT, 1),
                 new RaftSettings(
                         Duration.ofMillis(100),
-                        Duration.ofSeconds(1),
-                        SNAPSHOT_COUNT,
+                        ELECTION_TIMEOUT,
+                        world.sizes().snapshotCount(),
                         WATCH_HISTORY,
                         ReconfigCheck.V3_ONLY,
                         maxVersion,

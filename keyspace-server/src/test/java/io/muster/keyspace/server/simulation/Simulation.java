@@ -6,7 +6,9 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.store.Tree;
+import io.muster.member.MemberProbe;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +25,11 @@ final class Simulation {
     private final Operator operator;
     private final NarrowLinks links;
     private final SpareMachines spares;
+    private final Availability availability;
     private int writes;
+    private long burstEntries;
+    // The schedule stands still during each availability check.
+    private long delayMillis;
     private @Nullable Move diskTrial;
 
     private Simulation(Schedule schedule) {
@@ -32,6 +38,7 @@ final class Simulation {
         this.operator = new Operator(world);
         this.links = new NarrowLinks(world, schedule);
         this.spares = new SpareMachines(world);
+        this.availability = new Availability(world);
     }
 
     /// The result of a run.
@@ -40,7 +47,12 @@ final class Simulation {
     /// @param steps the number of events
     /// @param acknowledged the number of acknowledged operations
     /// @param story what happened
-    record Result(@Nullable String violation, long steps, long acknowledged, List<String> story) {}
+    record Result(
+            @Nullable String violation,
+            long steps,
+            long acknowledged,
+            Availability.Figures availability,
+            List<String> story) {}
 
     static Result run(Schedule schedule) {
         Simulation simulation = new Simulation(schedule);
@@ -56,6 +68,7 @@ final class Simulation {
                 simulation.world.timeline().steps(),
                 simulation.world.clients().acknowledged()
                         + simulation.world.v3().acknowledged(),
+                simulation.availability.figures(),
                 simulation.story.lines());
     }
 
@@ -65,14 +78,18 @@ final class Simulation {
     }
 
     private void play() {
-        // Members may be held at a version from their first start.
-        Map<Boolean, List<Move>> moves = schedule.moves().stream()
-                .collect(Collectors.partitioningBy(move -> move.millis() == 0 && move.kind() == Move.Kind.VERSION));
+        Map<Boolean, List<Move>> moves =
+                schedule.moves().stream().collect(Collectors.partitioningBy(Simulation::precedesStart));
         moves.getOrDefault(true, List.of()).forEach(this::perform);
         world.members().forEach(SimulatedMember::start);
-        for (Move move : moves.getOrDefault(false, List.of())) {
+        for (Move planned : moves.getOrDefault(false, List.of())) {
+            Move move = planned.later(delayMillis);
             world.runUntil(TimeUnit.MILLISECONDS.toNanos(move.millis()));
-            perform(move);
+            if (move.namesLeader()) {
+                world.leader().ifPresent(leader -> perform(move.withFirst((int) leader.id())));
+            } else {
+                perform(move);
+            }
             world.check();
         }
         spares.awaitHealing();
@@ -82,9 +99,13 @@ final class Simulation {
         }
     }
 
+    private static boolean precedesStart(Move move) {
+        return move.millis() == 0 && (move.kind() == Move.Kind.VERSION || move.kind() == Move.Kind.PRODUCTION_SIZES);
+    }
+
     private void perform(Move move) {
         switch (move.kind()) {
-            case WRITE, LARGE, READ, USER, BACKUP, CALL, WATCH, STOP, PAUSE -> {
+            case WRITE, BURST, LARGE, READ, USER, BACKUP, CALL, WATCH, STOP, PAUSE -> {
                 SimulatedMember member = world.member(move.number(0));
                 if (member != null && member.isRunning()) {
                     ask(member, move);
@@ -121,6 +142,19 @@ final class Simulation {
                 }
             }
             case TRY_SLOW_WAL, TRY_STALLED_V3, TRY_SLOW_ELECTION -> diskTrial = move;
+            case EXPECT_WRITE -> {
+                long begin = world.timeline().nanos();
+                availability.expectWrite();
+                delayMillis += TimeUnit.NANOSECONDS.toMillis(world.timeline().nanos() - begin);
+            }
+            case PRODUCTION_SIZES -> {
+                tell(move);
+                world.useSizes(MemberSizes.ofProduction(move.number(0)));
+            }
+            case ISOLATE -> {
+                tell(move);
+                isolate(move.number(0), move.number(1));
+            }
             case SPARE -> {
                 tell(move);
                 spares.boot(move.number(0), move.number(1));
@@ -173,10 +207,37 @@ final class Simulation {
         }
     }
 
+    private void isolate(long first, int more) {
+        List<Long> others = new ArrayList<>();
+        world.members().stream()
+                .map(SimulatedMember::id)
+                .filter(id -> id != first)
+                .forEach(others::add);
+        List<Long> isolated = new ArrayList<>(List.of(first));
+        while (isolated.size() <= more && !others.isEmpty()) {
+            isolated.add(others.removeFirst());
+        }
+        spares.networkIsCut(true);
+        for (long inside : isolated) {
+            for (long outside : others) {
+                world.network().cut(inside, outside);
+                world.network().cut(outside, inside);
+            }
+        }
+    }
+
     private void ask(SimulatedMember member, Move move) {
         switch (move.kind()) {
-            case WRITE ->
-                world.clients().write(member, command(move, member.history().log()), move.millis() + move.number(3));
+            case WRITE -> {
+                var _ = world.clients()
+                        .write(member, command(move, member.history().log()), move.millis() + move.number(3));
+            }
+            case BURST -> {
+                tell(move);
+                for (int i = 0; i < move.number(1); i++) {
+                    MemberProbe.append(member.member(), ++burstEntries);
+                }
+            }
             case LARGE -> links.write(member, move.number(1));
             case READ -> world.clients().read(member, key(move.number(1)));
             case USER ->

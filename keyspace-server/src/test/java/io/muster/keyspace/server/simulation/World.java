@@ -7,8 +7,10 @@ import io.muster.member.peer.SimulatedNetwork;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -26,6 +28,7 @@ final class World {
     private final List<Long> founders = new ArrayList<>();
     private final Clients clients;
     private final V3Clients v3 = new V3Clients(this);
+    private MemberSizes sizes = MemberSizes.TINY;
     private @Nullable String found;
 
     World(long seed, int size, Story story) {
@@ -79,6 +82,22 @@ final class World {
     @Nullable
     SimulatedMember member(long id) {
         return members.get(id);
+    }
+
+    /// The leader with the highest term.
+    Optional<SimulatedMember> leader() {
+        return members().stream()
+                .filter(SimulatedMember::isLeader)
+                .max(Comparator.comparingLong(member -> member.member().status().term()));
+    }
+
+    MemberSizes sizes() {
+        return sizes;
+    }
+
+    /// Sets the sizes for all later starts.
+    void useSizes(MemberSizes others) {
+        sizes = others;
     }
 
     /// A machine for a member that joins.
