@@ -89,6 +89,13 @@ public final class FrameKind {
     /// and 0 after it. Needs cluster version 4.
     public static final byte PAUSE = 42;
 
+    /// Request for the versions that the receiver's peers last announced to it. Contains the number. Only for
+    /// members that support cluster version 5.
+    public static final byte SEEN_VERSIONS = 60;
+
+    /// Response. Contains the number, and for each peer its ID (8 bytes) and version (4 bytes).
+    public static final byte SEEN_VERSIONS_ARE = 61;
+
     private FrameKind() {}
 
     /// Whether frames of this kind may overtake all others. They are small, and their order does not matter.

@@ -7,6 +7,7 @@ import io.muster.member.health.DiskSpaceWatch;
 import io.muster.member.health.MemoryWatch;
 import io.muster.member.membership.LearnerSync;
 import io.muster.member.membership.RollCall;
+import io.muster.member.membership.SeenVersions;
 import io.muster.member.repair.RepairFrame;
 import io.muster.member.replica.MemberLinks;
 import io.muster.member.replica.ReplicatedKeyspace;
@@ -24,6 +25,7 @@ record MemberFrames(
         MemoryWatch memory,
         LearnerSync learners,
         RollCall rollCall,
+        SeenVersions seenVersions,
         RepairTasks repairs,
         V3Replica v3) {
     /// @throws IllegalArgumentException when the frame is malformed
@@ -47,6 +49,7 @@ record MemberFrames(
                 case FrameKind.LEARNER_SYNC_IS -> learners.answered(frame.getLong(), frame.get() == 1);
                 case FrameKind.ROLL_CALL -> rollCall.asked(from, frame.getLong(), frame.getLong());
                 case FrameKind.ROLL_CALL_PRESENT -> rollCall.answered(from, frame.getLong(), frame.get() == 1);
+                case FrameKind.SEEN_VERSIONS, FrameKind.SEEN_VERSIONS_ARE -> seenVersions.receive(from, kind, frame);
                 case FrameKind.REPAIR -> repairs.received(from, RepairFrame.decode(frame));
                 case FrameKind.KEEPALIVE, FrameKind.KEEPALIVE_APPLIED, FrameKind.KEEPALIVE_EXTENDED ->
                     v3.log().relay.receive(from, kind, frame);

@@ -27,6 +27,7 @@ import io.muster.member.history.OwnPrecedence;
 import io.muster.member.history.SplitWatch;
 import io.muster.member.membership.MemberPublisher;
 import io.muster.member.membership.MembershipTasks;
+import io.muster.member.membership.SeenVersions;
 import io.muster.member.membership.VersionGuard;
 import io.muster.member.membership.VersionRaiser;
 import io.muster.member.peer.MemberFigures;
@@ -78,6 +79,7 @@ final class MemberParts {
     private final LateHeartbeats lateHeartbeats;
     final MembershipTasks members;
     final PeerFigures figures;
+    private final SeenVersions seenVersions;
     private final VersionRaiser versions;
     private final VersionGuard versionGuard;
     final OwnHistory history;
@@ -192,7 +194,8 @@ final class MemberParts {
                         scheduler),
                 precedence);
         members.known.compareSidesWith(splits::respond);
-        this.versions = new VersionRaiser(self, engine, links, members.known, store, keyspace);
+        this.seenVersions = new SeenVersions(storage, engine, links, election, scheduler);
+        this.versions = new VersionRaiser(self, engine, links, members.known, seenVersions, store, keyspace);
         versionGuard.bindTo(meters);
         this.clockSetter = new ClockSetter(engine, versions, keyspace, clock);
         this.repairs = new RepairTasks(
@@ -229,6 +232,7 @@ final class MemberParts {
                                     memory,
                                     members.learners,
                                     members.rollCall,
+                                    seenVersions,
                                     repairs,
                                     v3)::receive),
                     meters);
@@ -317,7 +321,7 @@ final class MemberParts {
     }
 
     private void raiseForV3() {
-        versions.raiseWithoutUnstarted();
+        versions.raiseForV3();
     }
 
     private boolean leads() {

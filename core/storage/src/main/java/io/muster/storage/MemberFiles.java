@@ -46,6 +46,14 @@ public interface MemberFiles extends MemberPaths, AutoCloseable {
         precedence.save(snap().resolveSibling(Precedence.FILE));
     }
 
+    default PeerVersions peerVersions() {
+        return PeerVersions.read(snap().resolveSibling(""));
+    }
+
+    default void savePeerVersions(PeerVersions versions) throws IOException {
+        versions.save(snap().resolveSibling(""));
+    }
+
     PendingAddresses addresses();
 
     void saveAddresses(PendingAddresses addresses) throws IOException;

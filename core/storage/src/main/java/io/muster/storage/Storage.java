@@ -336,6 +336,14 @@ public final class Storage implements AutoCloseable {
         files.savePrecedence(precedence);
     }
 
+    public PeerVersions peerVersions() {
+        return files.peerVersions();
+    }
+
+    public void savePeerVersions(PeerVersions versions) throws IOException {
+        files.savePeerVersions(versions);
+    }
+
     public PendingAddresses addresses() {
         return files.addresses();
     }

@@ -16,6 +16,7 @@ public final class SimulatedFiles implements MemberFiles {
     private @Nullable DamageMark mark;
     private Runnable settingAside = () -> {};
     private Precedence precedence = Precedence.NONE;
+    private PeerVersions peerVersions = PeerVersions.NONE;
     private boolean lacking;
     private boolean hasOld;
     private LogEnd logEnd = LogEnd.UNKNOWN;
@@ -144,6 +145,16 @@ public final class SimulatedFiles implements MemberFiles {
     @Override
     public void savePrecedence(Precedence saved) {
         precedence = saved;
+    }
+
+    @Override
+    public PeerVersions peerVersions() {
+        return peerVersions;
+    }
+
+    @Override
+    public void savePeerVersions(PeerVersions saved) {
+        peerVersions = saved;
     }
 
     @Override

@@ -10,13 +10,18 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.Store;
 import io.muster.member.replica.ReplicatedKeyspace;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The leader's task of committing the versions that the members announce on their links. The minimum becomes the
-/// cluster version. A member that is not connected blocks this, because it may return with an older build.
+/// cluster version.
+///
+/// A member that is down counts with the version that it announced last: the one in the log, or else the one that
+/// the others [have seen][SeenVersions]. If there is none, it blocks the raise, because it may run any release.
 public final class VersionRaiser {
     private static final Logger LOG = LoggerFactory.getLogger(VersionRaiser.class);
 
@@ -27,6 +32,7 @@ public final class VersionRaiser {
     private final RaftEngine engine;
     private final Outbox links;
     private final KnownMembers known;
+    private final SeenVersions seen;
     private final Store store;
     private final ReplicatedKeyspace keyspace;
     private volatile boolean underWay;
@@ -34,11 +40,18 @@ public final class VersionRaiser {
     private long unchangedTicks;
 
     public VersionRaiser(
-            long self, RaftEngine engine, Outbox links, KnownMembers known, Store store, ReplicatedKeyspace keyspace) {
+            long self,
+            RaftEngine engine,
+            Outbox links,
+            KnownMembers known,
+            SeenVersions seen,
+            Store store,
+            ReplicatedKeyspace keyspace) {
         this.self = self;
         this.engine = engine;
         this.links = links;
         this.known = known;
+        this.seen = seen;
         this.store = store;
         this.keyspace = keyspace;
     }
@@ -47,44 +60,45 @@ public final class VersionRaiser {
     ///
     /// @param hasV3 whether the log has v3 entries
     public void tick(boolean hasV3) {
+        Map<Long, Integer> announced = announced();
+        seen.note(announced, store.cluster().version());
         if (underWay || engine.status().role() != MemberRole.LEADER) {
             return;
         }
-        Map<Long, Integer> announced = announced();
         if (hasV3 && !Feature.V3_API.isIn(store.cluster().version())) {
             // They come from etcd. No member without v3 can follow this log, so none is waited for.
             announced.replaceAll((_, _) -> Feature.V3_API.version());
-            underWay = true;
-            var _ = keyspace.propose(new Command.SetVersions(announced)).whenComplete((_, _) -> underWay = false);
-        } else if (isNews(announced)) {
+            propose(announced);
+        } else if (news(announced).isPresent()) {
             underWay = true;
             // A new leader may not have applied the addition of a member yet.
             engine.readIndex(this::commit, () -> underWay = false);
         } else if (store.cluster().version() < known.supportedVersion()) {
-            reportBlockers(announced);
+            reportBlockers(withRemembered(announced));
         }
     }
 
-    /// Raises the version for a v3 request if only members that have never started stand in the way, so that a quorum
-    /// of a new cluster can serve it. For the engine's thread of any member that is up to date.
-    public void raiseWithoutUnstarted() {
+    /// Raises the version for a v3 request without waiting for members that have never started or may be restarting,
+    /// so that a quorum of a new cluster can serve it. For the engine's thread of any member that is up to date.
+    public void raiseForV3() {
         Map<Long, Integer> announced = announced();
+        if (underWay || Feature.V3_API.isIn(store.cluster().version()) || !hasCollected(announced)) {
+            return;
+        }
+        Map<Long, Integer> versions = withRemembered(announced);
         for (MemberInfo member : known.members()) {
+            long id = member.id();
             // A member publishes its client URLs at its first start.
-            if (member.id() != self
-                    && member.clientUrls().isEmpty()
-                    && !links.isConnected(member.id())
-                    && links.versionOf(member.id()) == 0) {
-                announced.remove(member.id());
+            if (member.clientUrls().isEmpty()
+                    && isDown(id, announced)
+                    && !Feature.V3_API.isIn(versions.getOrDefault(id, 0))) {
+                versions.remove(id);
             }
         }
-        if (!underWay
-                && Feature.V3_API.isIn(Collections.min(announced.values()))
-                && !Feature.V3_API.isIn(store.cluster().version())) {
-            // No higher, so that the missing members may run any release with v3.
-            announced.replaceAll((_, _) -> Feature.V3_API.version());
-            underWay = true;
-            var _ = keyspace.propose(new Command.SetVersions(announced)).whenComplete((_, _) -> underWay = false);
+        if (Feature.V3_API.isIn(Collections.min(versions.values()))) {
+            // No higher, so that the missing members may run any release with v3. The leader corrects this entry.
+            versions.put(self, Feature.V3_API.version());
+            propose(versions);
         }
     }
 
@@ -95,20 +109,64 @@ public final class VersionRaiser {
     }
 
     private void commit(long readIndex) {
-        Map<Long, Integer> announced = announced();
-        if (engine.status().index() >= readIndex && isNews(announced)) {
-            var _ = keyspace.propose(new Command.SetVersions(announced)).whenComplete((_, _) -> underWay = false);
-        } else {
-            underWay = false;
+        underWay = false;
+        if (engine.status().index() >= readIndex) {
+            news(announced()).ifPresent(this::propose);
         }
     }
 
-    private boolean isNews(Map<Long, Integer> announced) {
+    private void propose(Map<Long, Integer> versions) {
+        underWay = true;
+        var _ = keyspace.propose(new Command.SetVersions(versions)).whenComplete((_, _) -> underWay = false);
+    }
+
+    // The versions to commit, if the log lacks something that it may hold.
+    private Optional<Map<Long, Integer>> news(Map<Long, Integer> announced) {
+        if (!hasCollected(announced)) {
+            return Optional.empty();
+        }
         ClusterRecord cluster = store.cluster();
-        int minimum = Collections.min(announced.values());
-        return minimum > ClusterRecord.FIRST_VERSION
-                && minimum >= cluster.version()
-                && !announced.equals(cluster.supported());
+        Map<Long, Integer> versions = withRemembered(announced);
+        // A member of which nothing better is known keeps the cluster at its version.
+        versions.replaceAll((_, version) -> Math.max(version, cluster.version()));
+        int minimum = Collections.min(versions.values());
+        List<Long> down =
+                announced.keySet().stream().filter(id -> isDown(id, announced)).toList();
+        boolean isNews;
+        if (minimum > cluster.version()) {
+            isNews = down.stream().noneMatch(seen::mayBeRestarting);
+        } else if (down.isEmpty()) {
+            isNews = !versions.equals(cluster.supported());
+        } else {
+            isNews = versions.entrySet().stream().anyMatch(member -> !member.getValue()
+                    .equals(cluster.supported().getOrDefault(member.getKey(), minimum)));
+        }
+        return isNews && minimum > ClusterRecord.FIRST_VERSION ? Optional.of(versions) : Optional.empty();
+    }
+
+    // False while the others are asked about a member that is down and has no record in the log.
+    private boolean hasCollected(Map<Long, Integer> announced) {
+        ClusterRecord cluster = store.cluster();
+        return cluster.version() >= known.supportedVersion()
+                || announced.keySet().stream()
+                        .noneMatch(id ->
+                                isDown(id, announced) && !cluster.supported().containsKey(id))
+                || seen.collectFrom(announced.keySet());
+    }
+
+    private Map<Long, Integer> withRemembered(Map<Long, Integer> announced) {
+        Map<Long, Integer> versions = new TreeMap<>(announced);
+        versions.replaceAll((id, version) -> isDown(id, announced) ? remembered(id) : version);
+        return versions;
+    }
+
+    private int remembered(long member) {
+        return store.cluster().supported().getOrDefault(member, seen.of(member));
+    }
+
+    // A build before the first release is connected without a version.
+    private boolean isDown(long member, Map<Long, Integer> announced) {
+        return announced.getOrDefault(member, 0) == 0 && !links.isConnected(member);
     }
 
     private void reportBlockers(Map<Long, Integer> announced) {

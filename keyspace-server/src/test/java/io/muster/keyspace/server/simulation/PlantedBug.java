@@ -184,6 +184,7 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     PlantedV3Bugs.all(),
                     PlantedSlowDiskBugs.all(),
                     PlantedRepairBugs.all(),
+                    PlantedVersionBugs.all(),
                     PlantedHealingBugs.all())
             .flatMap(List::stream)
             .toList();

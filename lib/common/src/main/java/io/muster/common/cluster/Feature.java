@@ -36,6 +36,7 @@ public enum Feature {
     PIPELINED_APPENDS(4),
     RETURN_PATH(4),
     ROLL_CALL(4),
+    SEEN_VERSIONS(5),
     URGENT_HEARTBEATS(4);
 
     private final int version;
