@@ -15,8 +15,7 @@ import io.muster.storage.SnapshotMeta;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Only the voters of the current configuration decide an election. Member 1 of three has started a pre-vote for term
-// 2.
+/// Only the voters of the current configuration decide an election. Member 1 has started a pre-vote.
 class ElectionQuorumTest {
     private static final List<RaftEndpoint> VOTERS = List.of(SELF, SECOND, THIRD);
     private static final List<RaftEndpoint> ALL = List.of(SELF, SECOND, THIRD, FOURTH);

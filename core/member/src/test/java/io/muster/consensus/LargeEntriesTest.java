@@ -42,8 +42,12 @@ class LargeEntriesTest {
     void aRequestFromBeforeTheLogIsAcknowledged() throws Exception {
         try (ScriptedMember member = ScriptedMember.start(root, SMALL)) {
             append(member, 1, 30);
-            member.receive(LEADER.append(2, 1, 31, entries(3, 31)));
-            acknowledged(member, 31);
+            member.receive(TransferMessages.probe(SECOND, 1, 2, 1)
+                    .setLogEntries(List.of(entries(3, 31)))
+                    .setFlowControlSequenceNumber(1)
+                    .build());
+            acknowledged(member, 30);
+            append(member, 31, 31);
             member.receive(LEADER.append(2, 1, 31, entries(3, 5)));
             acknowledged(member, 5);
             append(member, 32, 32);

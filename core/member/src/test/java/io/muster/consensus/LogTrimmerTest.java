@@ -42,7 +42,7 @@ class LogTrimmerTest {
                 .mapToObj(index -> BenchNode.entry(index, 1))
                 .toList();
         RaftLog log = RaftLog.restore(200, snapshot(50), entries);
-        log.setSnapshot(snapshot(52), 52 - 10);
+        var _ = log.setSnapshot(snapshot(52), 52 - 10);
         assertTrue(log.containsLogEntry(45));
         assertThrows(NullPointerException.class, () -> log.getLogEntry(45));
     }
