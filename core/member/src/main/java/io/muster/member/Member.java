@@ -20,6 +20,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.Counts;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.Survey;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.cluster.JoinRules;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.Divergence;
@@ -344,6 +345,11 @@ public final class Member implements MemberView, AutoCloseable {
     /// Whether it started without data and does not count for a quorum yet.
     public boolean lacksLog() {
         return !parts.engine.counts();
+    }
+
+    /// The warning about a cluster that runs from a copy of a member's data directory.
+    public Optional<Problem> copyWarning() {
+        return parts.splits.warning();
     }
 
     /// The removed members that keep connecting.

@@ -311,9 +311,9 @@ final class MemberParts {
     }
 
     // Muted, it also counts toward no quorum of members that do not know of the fence.
-    private void fence(Failure failure) {
+    private void fence(@Nullable Failure failure) {
         keyspace.fence(failure);
-        links.mute();
+        links.setFenced(failure != null);
     }
 
     private int clusterVersion() {

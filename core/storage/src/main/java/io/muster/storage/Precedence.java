@@ -40,9 +40,9 @@ public record Precedence(
     /// Why a history refuses writes.
     ///
     /// @param winnerMillis the `sinceMillis` of the history that it gave way to
-    /// @param loneWinner the forced member of that history, if it had a single voter; otherwise 0
+    /// @param origin the member from whose data that history was forced; 0 if there is none, or it is unknown
     /// @param reason one line for the operator
-    public record Fence(long winnerMillis, long loneWinner, String reason) {
+    public record Fence(long winnerMillis, long origin, String reason) {
         private static Fence parse(String millis, String rest) {
             String[] parts = rest.split(" ", 2);
             if (parts.length < 2 || parts[1].isEmpty()) {
@@ -95,8 +95,8 @@ public record Precedence(
         former.forEach(
                 member -> text.append("former=" + member.hexId() + " " + String.join(",", member.peerUrls()) + "\n"));
         if (fence != null) {
-            text.append("fenced=" + fence.winnerMillis() + " " + Long.toHexString(fence.loneWinner()) + " "
-                    + fence.reason() + "\n");
+            text.append("fenced=" + fence.winnerMillis() + " " + Long.toHexString(fence.origin()) + " " + fence.reason()
+                    + "\n");
         }
         return withChecksum(text.toString());
     }

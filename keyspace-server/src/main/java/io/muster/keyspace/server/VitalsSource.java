@@ -89,6 +89,7 @@ record VitalsSource(
     private List<Problem> ownWarnings() {
         return Stream.of(
                         new OpenPorts(config, tls).ofMember().stream(),
+                        member.copyWarning().stream(),
                         tokenWarning.get().stream(),
                         backupWarnings.get().stream())
                 .flatMap(each -> each)

@@ -9,6 +9,7 @@ import io.muster.storage.Storage;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,13 +18,14 @@ public final class OwnPrecedence {
     private static final Logger LOG = LoggerFactory.getLogger(OwnPrecedence.class);
 
     private final Storage storage;
-    private final Consumer<Failure> onFence;
+    private final Consumer<@Nullable Failure> onFence;
     private volatile Precedence current;
     private volatile boolean unsaved;
     private boolean closed;
 
-    /// @param onFence gets the response to requests, at once if the data directory is fenced
-    public OwnPrecedence(Storage storage, Consumer<Failure> onFence) {
+    /// @param onFence gets the response to requests, at once if the data directory is fenced, and null
+    ///     when the fence is lifted
+    public OwnPrecedence(Storage storage, Consumer<@Nullable Failure> onFence) {
         this.storage = storage;
         this.onFence = onFence;
         this.current = storage.precedence();
@@ -48,6 +50,9 @@ public final class OwnPrecedence {
         }
         if (current.fence() == null) {
             enforce(next);
+        } else if (next.fence() == null) {
+            onFence.accept(null);
+            LOG.warn("the fence is lifted: the forced member still runs in this cluster, so the other side is a copy");
         }
         try {
             storage.savePrecedence(next);

@@ -1,7 +1,9 @@
 package io.muster.member.history;
 
+import io.muster.keyspace.membership.MemberInfo;
 import io.muster.storage.Precedence;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -13,15 +15,16 @@ import java.util.stream.Stream;
 /// @param history the history ID; 0 for an inherited history that has none
 /// @param informed false while a new member may not have received its history's precedence
 /// @param serving whether it has a leader, or is the only voter
-/// @param alone whether its history has a single voter
-/// @param copies the histories that were forced from a copy of a member that still runs in this one
+/// @param yields whether it gives way to a side that disowns it. Release 0.3.0 does only with a single voter, and
+///     recognizes a copy only if that states this
+/// @param copies the [#names] of the histories that were forced from a copy of a member of this one
 record Side(
         long clusterId,
         long member,
         long history,
         boolean informed,
         boolean serving,
-        boolean alone,
+        boolean yields,
         Set<Long> members,
         Set<Long> removed,
         Set<Long> copies,
@@ -39,51 +42,84 @@ record Side(
             return Precedence.NONE;
         }
         Precedence.Fence fence = other.precedence.fence();
-        return fence != null && hasRemovedOnRequest(fence.loneWinner())
+        return fence != null && hasRemovedOnRequest(fence.origin())
                 ? other.precedence.withFence(null)
                 : other.precedence;
     }
 
-    /// The fence that the other side puts on this one; empty if this one need not give way.
-    Optional<Precedence.Fence> fenceBy(Side other) {
-        Precedence winner = other.precedence;
-        return reasonToYieldTo(other)
-                .map(reason ->
-                        new Precedence.Fence(winner.sinceMillis(), other.alone ? winner.forcedMember() : 0, reason));
+    /// The history ID, and the time of the forced start, which is all that a fence records of its winner.
+    List<Long> names() {
+        return List.of(history, precedence.sinceMillis());
     }
 
-    private Optional<String> reasonToYieldTo(Side other) {
+    /// Whether the other side has been forced since this one began, and has left this member behind.
+    boolean isSupersededBy(Side other) {
+        return isRivalOf(other) && other.precedence.isForced() && other.isLaterThan(this) && isLeftBehindBy(other);
+    }
+
+    /// The member of this history from whose data a forced one descends; 0 if this side knows none.
+    long originOf(Side forced) {
+        if (knows(forced.precedence.forcedMember())) {
+            return forced.precedence.forcedMember();
+        }
+        // It was forced again, on a member that it had added. Its first forced start has listed all members as former
+        // ones, except the origin. A later one has put that ahead of them, unless it had been removed on request.
+        List<Long> former = forced.formerIds();
+        return Stream.concat(
+                        Stream.concat(members.stream().sorted(), formerIds().stream())
+                                .filter(id -> forced.knows(id) && !former.contains(id)),
+                        former.stream().filter(this::knows))
+                .findFirst()
+                .orElse(0L);
+    }
+
+    /// Whether a forced side is known to be a copy.
+    boolean hasCopy(Side forced) {
+        return forced.names().stream().anyMatch(copies::contains);
+    }
+
+    /// The fence that the other side puts on this one; empty if this one need not give way.
+    Optional<Precedence.Fence> fenceBy(Side other) {
         if (!competesWith(other)) {
             return Optional.empty();
         }
         String theirs = "member " + Long.toHexString(other.member);
+        long millis = other.precedence.sinceMillis();
         if (!other.isLaterThan(this)) {
-            return Optional.of(theirs + " runs in the original cluster, which has removed the forced member "
-                            + Long.toHexString(precedence.forcedMember()) + " or runs another copy of it")
-                    .filter(_ -> other.disowns(this));
+            String reason = theirs + " runs in the original cluster, which has removed the forced member "
+                    + Long.toHexString(other.originOf(this)) + " or runs another copy of it";
+            return Optional.of(new Precedence.Fence(millis, 0, reason)).filter(_ -> other.disowns(this));
         }
-        Instant since = Instant.ofEpochMilli(other.precedence.sinceMillis());
+        Instant since = Instant.ofEpochMilli(millis);
         if (other.precedence.isForced()) {
-            return Optional.of(theirs + " runs in a cluster that replaced this one at " + since
-                            + ", by etcdctl recover or --force-new-cluster")
+            long origin = originOf(other);
+            String reason = theirs + " runs in a cluster that replaced this one at " + since
+                    + ", by etcdctl recover or --force-new-cluster"
+                    + (members.contains(origin)
+                            ? ". If that was a drill on a copy, start the original member " + Long.toHexString(origin)
+                            : "");
+            return Optional.of(new Precedence.Fence(millis, origin, reason))
                     .filter(_ -> isLeftBehindBy(other) && !disowns(other));
         }
-        return Optional.of(theirs + " runs in a cluster that was restored at " + since
-                        + ", after the forced start of this one")
+        String reason =
+                theirs + " runs in a cluster that was restored at " + since + ", after the forced start of this one";
+        return Optional.of(new Precedence.Fence(millis, 0, reason))
                 .filter(_ -> precedence.isForced() && other.knows(precedence.forcedMember()));
     }
 
     // A side that cannot serve, such as the remains of an abandoned one, fences nobody.
     private boolean competesWith(Side other) {
+        return isRivalOf(other) && other.serving && precedence.fence() == null && other.precedence.fence() == null;
+    }
+
+    private boolean isRivalOf(Side other) {
         // A member that has run 0.1.0 may not have learned the ID of its own history yet.
         boolean mayBeTheSame = history == other.history || (history == 0 && other.members.contains(member));
-        return clusterId == other.clusterId
-                && !mayBeTheSame
-                && informed
-                && other.informed
-                && other.serving
-                && precedence.fence() == null
-                && other.precedence.fence() == null;
+        // The flag gives a single member no new precedence, so nothing tells its copy from the original.
+        boolean sameStart = precedence.isForced()
+                && precedence.forcedMember() == other.precedence.forcedMember()
+                && precedence.sinceMillis() == other.precedence.sinceMillis();
+        return clusterId == other.clusterId && !mayBeTheSame && !sameStart && informed && other.informed;
     }
 
     private boolean isLaterThan(Side other) {
@@ -95,15 +131,19 @@ record Side(
         return forced.removed.contains(member) || knows(forced.precedence.forcedMember());
     }
 
-    // One stale directory must not fence a cluster. A side that has gained voters is the operator's choice.
+    // A copy or an abandoned directory must not fence a cluster, however many members it has gained. But this side
+    // has no proof that a member which it has removed was abandoned, so one of the two must give way.
     private boolean disowns(Side forced) {
         return forced.precedence.isForced()
-                && forced.alone
-                && (hasRemovedOnRequest(forced.precedence.forcedMember()) || copies.contains(forced.history));
+                && (hasCopy(forced) || (forced.yields && hasRemovedOnRequest(originOf(forced))));
     }
 
     private boolean hasRemovedOnRequest(long id) {
-        return removed.contains(id) && precedence.former().stream().noneMatch(left -> left.id() == id);
+        return removed.contains(id) && !formerIds().contains(id);
+    }
+
+    private List<Long> formerIds() {
+        return precedence.former().stream().map(MemberInfo::id).toList();
     }
 
     private boolean knows(long id) {
@@ -119,7 +159,7 @@ record Side(
                         Long.toHexString(history),
                         Boolean.toString(informed),
                         Boolean.toString(serving),
-                        Boolean.toString(alone),
+                        Boolean.toString(yields),
                         hex(members),
                         hex(removed),
                         hex(copies))

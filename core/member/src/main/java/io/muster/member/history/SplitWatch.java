@@ -4,6 +4,7 @@ import io.muster.consensus.RaftEngine;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.Store;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.membership.KnownMembers;
 import io.muster.member.replica.MemberLinks;
 import io.muster.storage.MemberIdentity;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the other side of a cluster that a forced start has split, and fences this member if its [Side] gives way.
@@ -26,20 +28,21 @@ import org.jspecify.annotations.Nullable;
 /// Members exchange their statements by a request of their own, because the two sides accept no links from each
 /// other. A member calls the addresses at which another history responds, the members that its forced start has left
 /// behind, and the members of its own history that may not have its [Precedence] yet.
+///
+/// Before it gives way to a forced side, it checks whether that is one of the [Copies].
 public final class SplitWatch {
     private static final long ROUND_NANOS = Duration.ofMillis(500).toNanos();
     private static final int ROUNDS_PER_SEARCH = 10;
     // Enough for several rounds of the members that a new one has joined.
     private static final long BRIEFING_NANOS = Duration.ofSeconds(5).toNanos();
     private static final int ROUNDS_BEFORE_LEAVING = 4;
-    private static final int MAX_COPIES = 64;
 
     private final Setup setup;
     private final OwnPrecedence own;
     private final long self;
     private final Map<Long, Precedence> shared = new ConcurrentHashMap<>();
     private final Set<MemberInfo> calling = ConcurrentHashMap.newKeySet();
-    private final Set<Long> copies = ConcurrentHashMap.newKeySet();
+    private final Copies copies;
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private volatile boolean started;
     private volatile long informedAt;
@@ -66,6 +69,7 @@ public final class SplitWatch {
     public SplitWatch(Setup setup, OwnPrecedence own) {
         this.setup = setup;
         this.own = own;
+        this.copies = new Copies(setup.scheduler()::nanoTime);
         this.self = setup.identity().memberId();
         this.informedAt = setup.scheduler().nanoTime();
         this.nextRound = informedAt;
@@ -82,18 +86,26 @@ public final class SplitWatch {
         return left;
     }
 
+    /// See [Copies#warning].
+    public Optional<Problem> warning() {
+        return copies.warning();
+    }
+
     /// Handles another member's statement, and returns this member's; empty while it has none. Waits for the disk.
     ///
     /// @throws IllegalArgumentException when the statement is malformed
     public Optional<String> respond(String statement) {
-        var _ = hear(Side.decode(statement));
+        var _ = hear(Side.decode(statement), 0);
         return Optional.ofNullable(side()).map(Side::encode);
     }
 
     /// Call often, on the engine's thread.
     public void tick() {
         long now = setup.scheduler().nanoTime();
-        started = true;
+        if (!started) {
+            copies.start();
+            started = true;
+        }
         if (!hasData()) {
             informedAt = now + BRIEFING_NANOS;
         }
@@ -108,14 +120,32 @@ public final class SplitWatch {
         if (setup.known().gone().isDone()) {
             prepareToLeave();
         } else if (canState()) {
-            Set<Long> strangers = setup.strangers().get();
-            var _ = callMembers(id -> (setup.links().isDisplaced(id) || strangers.contains(id))
-                    ? own.get().fence() == null
-                    : setup.links().isUp(id) && hasNewsFor(id));
-            if (rounds++ % ROUNDS_PER_SEARCH == 0 && own.get().fence() == null) {
-                searchFormerMembers();
-            }
+            callOthers(rounds++ % ROUNDS_PER_SEARCH == 0);
         }
+    }
+
+    private void callOthers(boolean searching) {
+        Set<Long> strangers = setup.strangers().get();
+        boolean fenced = own.get().fence() != null;
+        setup.known().members().stream()
+                .map(MemberInfo::id)
+                .filter(this::isPresent)
+                .forEach(copies::sawMember);
+        // A fenced member keeps asking its side, which may have found that the winner is a copy.
+        var _ = callMembers(id -> (setup.links().isDisplaced(id) || strangers.contains(id))
+                ? !fenced
+                : setup.links().isUp(id) && (hasNewsFor(id) || (fenced && searching)));
+        // Also when it is fenced, so that the original reports a copy for as long as that runs.
+        if (searching) {
+            searchFormerMembers();
+        }
+    }
+
+    // This proves nothing: a link is up for a moment after the member has returned in another history.
+    private boolean isPresent(long id) {
+        return setup.links().isUp(id)
+                && !setup.links().isDisplaced(id)
+                && !setup.strangers().get().contains(id);
     }
 
     private boolean hasNewsFor(long member) {
@@ -171,7 +201,7 @@ public final class SplitWatch {
         return exchange(member)
                 .thenCompose(response -> response.map(other -> {
                             metOtherMember |= setup.known().gone().isDone() && other.informed() && other.serving();
-                            return hear(other);
+                            return hear(other, member.id());
                         })
                         .orElseGet(SplitWatch::done))
                 .whenComplete((_, _) -> calling.remove(member));
@@ -187,41 +217,80 @@ public final class SplitWatch {
                         .exceptionally(_ -> Optional.empty());
     }
 
-    private CompletableFuture<Void> hear(Side other) {
+    /// @param called the member at whose address the other one has responded; 0 if it was the caller
+    private CompletableFuture<Void> hear(Side other, long called) {
         Side side = side();
         if (side == null) {
             return done();
         }
         if (side.isSameSideAs(other)) {
-            own.update(precedence -> precedence.merge(side.learnsFrom(other)));
-            if (side.members().contains(other.member())) {
-                shared.put(other.member(), other.precedence());
-            }
+            learnFrom(other, side);
             return done();
         }
-        if (side.fenceBy(other).isEmpty()) {
-            return done();
+        long origin = side.isSupersededBy(other) ? side.originOf(other) : 0;
+        if (side.members().contains(origin)) {
+            CompletableFuture<Optional<Side>> atItsAddress = origin == self || origin == called
+                    ? CompletableFuture.completedFuture(Optional.of(origin == self ? side : other))
+                    : exchange(address(origin));
+            return atItsAddress.thenAccept(there -> judge(other, origin, there));
         }
-        return isCopy(other, side).thenAccept(copy -> {
-            if (!copy) {
-                yieldTo(other);
-            } else if (copies.size() < MAX_COPIES) {
-                copies.add(other.history());
-            }
-        });
+        if (side.fenceBy(other).isPresent()) {
+            yieldTo(other);
+        }
+        return done();
     }
 
-    // A link to that member proves nothing: it is up for a moment after the member has returned in another history.
-    private CompletableFuture<Boolean> isCopy(Side other, Side side) {
-        long forced = other.precedence().forcedMember();
-        if (!other.alone() || !side.members().contains(forced)) {
-            return CompletableFuture.completedFuture(false);
+    private void judge(Side forced, long origin, Optional<Side> there) {
+        Side side = side();
+        if (side == null) {
+            return;
         }
-        return forced == self
-                ? CompletableFuture.completedFuture(true)
-                : exchange(address(forced)).thenApply(response -> response.filter(side::isSameSideAs)
-                        .filter(original -> original.member() == forced)
-                        .isPresent());
+        if (side.hasCopy(forced) || isOriginal(origin, side, there)) {
+            copies.found(forced, origin);
+            own.update(copies::withoutTheirFence);
+        } else if (side.fenceBy(forced).isPresent()) {
+            boolean tookItsPlace = there.filter(forced::isSameSideAs).isPresent();
+            if (!tookItsPlace
+                    && copies.isAwaited(origin)
+                    && !setup.known().gone().isDone()) {
+                copies.suspect(forced, origin);
+            } else {
+                yieldTo(forced);
+            }
+        }
+    }
+
+    private static boolean isOriginal(long origin, Side side, Optional<Side> there) {
+        return there.filter(side::isSameSideAs)
+                .filter(found -> found.member() == origin)
+                .isPresent();
+    }
+
+    private void learnFrom(Side other, Side side) {
+        if (side.members().contains(other.member())) {
+            copies.addAll(other.copies());
+            shared.put(other.member(), other.precedence());
+        }
+        Precedence theirs = side.learnsFrom(other);
+        for (Precedence.Fence fence : Stream.of(side.precedence(), theirs)
+                .flatMap(each -> Stream.ofNullable(each.fence()))
+                .toList()) {
+            if (fence.origin() == self || fence.origin() == other.member()) {
+                copies.addAll(List.of(fence.winnerMillis()));
+            }
+        }
+        Precedence.Fence fence = copies.withoutTheirFence(theirs).fence();
+        // The other member may be the only one that cannot reach the origin. It offers its fence again.
+        boolean doubtful = fence != null && isPresent(fence.origin());
+        if (fence != null && doubtful) {
+            var _ = exchange(address(fence.origin())).thenAccept(there -> {
+                if (isOriginal(fence.origin(), side, there)) {
+                    copies.addAll(List.of(fence.winnerMillis()));
+                }
+            });
+        }
+        own.update(
+                precedence -> copies.withoutTheirFence(precedence.merge(doubtful ? theirs.withFence(null) : theirs)));
     }
 
     private void yieldTo(Side other) {
@@ -253,10 +322,10 @@ public final class SplitWatch {
                 setup.history().claim().history().id(),
                 precedence.isForced() || setup.scheduler().nanoTime() - informedAt >= 0,
                 setup.engine().status().leaderId() != 0 || voters.equals(Set.of(self)),
-                voters.size() == 1,
+                true,
                 setup.known().members().stream().map(MemberInfo::id).collect(Collectors.toUnmodifiableSet()),
                 setup.store().members().removed(),
-                Set.copyOf(copies),
+                copies.names(),
                 precedence);
     }
 

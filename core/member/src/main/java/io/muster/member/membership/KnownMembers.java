@@ -34,6 +34,7 @@ public final class KnownMembers implements ClusterView {
     private final Function<MemberChange, CompletableFuture<CommandOutcome>> change;
     private final Supplier<MemberFigures> figures;
     private final Supplier<PendingAddresses> addresses;
+    private final List<MemberInfo> leftBehind;
     private final BooleanSupplier leavingOthers;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
     private volatile Function<String, Optional<String>> sides = _ -> Optional.empty();
@@ -48,7 +49,9 @@ public final class KnownMembers implements ClusterView {
             Function<MemberChange, CompletableFuture<CommandOutcome>> change,
             Supplier<MemberFigures> figures,
             Supplier<PendingAddresses> addresses,
+            List<MemberInfo> leftBehind,
             BooleanSupplier leavingOthers) {
+        this.leftBehind = leftBehind;
         this.leavingOthers = leavingOthers;
         this.addresses = addresses;
         this.figures = figures;
@@ -71,6 +74,10 @@ public final class KnownMembers implements ClusterView {
             }
         }
         members.putAll(stored.present());
+        // If it is a copy, a call would tell them its address, where they would then hear that they were removed.
+        if (!leftBehind.isEmpty() && leavingOthers.getAsBoolean()) {
+            leftBehind.forEach(former -> members.remove(former.id()));
+        }
         return List.copyOf(members.values());
     }
 
@@ -99,7 +106,7 @@ public final class KnownMembers implements ClusterView {
 
     @Override
     public void thisMemberIsGone() {
-        // Until it has applied its recovery, a survivor calls its former peers, which may have been recovered too.
+        // Until it has applied its recovery, a survivor may call former peers, which may have been recovered too.
         if (!leavingOthers.getAsBoolean()) {
             gone.complete(null);
         }

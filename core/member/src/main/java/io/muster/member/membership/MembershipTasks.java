@@ -25,6 +25,7 @@ import io.muster.member.replica.ReconfigCheck;
 import io.muster.member.replica.ReplicatedKeyspace;
 import io.muster.storage.Storage;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -93,6 +94,7 @@ public final class MembershipTasks {
                 this::change,
                 setup.ownFigures(),
                 mover::pending,
+                forced > 0 ? storage.precedence().former() : List.of(),
                 () -> forced > 0 && engine.status().index() < forced);
         // Members that a forced start has left behind could still commit writes until they have stopped.
         var _ = known.gone().thenRun(links::mute);

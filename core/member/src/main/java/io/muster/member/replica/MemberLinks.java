@@ -29,6 +29,7 @@ public final class MemberLinks implements Outbox {
     private volatile @Nullable PeerLinks links;
     private volatile Set<Long> excluded = Set.of();
     private volatile boolean muted;
+    private volatile boolean fenced;
     private volatile LongPredicate waiting = _ -> false;
 
     public MemberLinks(IntSupplier clusterVersion, LongSupplier nanoTime) {
@@ -61,6 +62,11 @@ public final class MemberLinks implements Outbox {
     /// Drops all further frames, so that this member counts for no quorum.
     public void mute() {
         muted = true;
+    }
+
+    /// Like [#mute], for as long as this member is fenced.
+    public void setFenced(boolean isFenced) {
+        fenced = isFenced;
     }
 
     /// See [PeerLinks#isDisplaced].
@@ -113,6 +119,7 @@ public final class MemberLinks implements Outbox {
         PeerLinks open = links;
         return open != null
                 && !muted
+                && !fenced
                 && isAdmitted(to)
                 && (urgent.isUrgent(to, frame) ? open.sendUrgent(to, frame) : open.send(to, frame));
     }

@@ -76,8 +76,8 @@ public final class ReplicatedKeyspace implements Keyspace {
         memory = memoryWatch;
     }
 
-    /// Fails all further writes and linearizable reads.
-    public void fence(Failure failure) {
+    /// Fails all further writes and linearizable reads; null ends that.
+    public void fence(@Nullable Failure failure) {
         fence = failure;
     }
 

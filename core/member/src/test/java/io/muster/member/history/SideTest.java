@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// Which of two sides gives way, in a cluster that had the members 1, 2 and 3.
@@ -40,17 +39,49 @@ class SideTest {
     }
 
     @Test
-    void removedOrCopiedMemberWinsOnlyOnceItsSideHasGrown() {
-        Side removing = side(side -> {
-            side.members = Set.of(2L, 3L);
-            side.removed = Set.of(1L);
-        });
-        Side copied = side(side -> side.copies = Set.of(11L));
-
-        for (Side original : List.of(removing, copied)) {
+    void removedOrCopiedMemberLosesAtAnySize() {
+        for (Side original : List.of(side(SideTest::removeFirst), side(side -> side.copies = Set.of(11L)))) {
             assertWins(original, forced(1, 100, _ -> {}));
-            assertWins(forced(1, 100, side -> side.members = Set.of(1L, 4L)), original);
+            assertWins(original, forced(1, 100, side -> side.members = Set.of(1L, 4L)));
+            assertWins(original, forced(1, 100, side -> side.members = Set.of(4L, 5L, 6L)));
         }
+    }
+
+    @Test
+    void grownSideOfAnEarlierReleaseWinsUnlessItIsACopy() {
+        Side grown = forced(1, 100, side -> {
+            side.members = Set.of(1L, 4L);
+            side.yields = false;
+        });
+
+        assertWins(grown, side(SideTest::removeFirst));
+        assertFalse(side(side -> side.copies = Set.of(11L)).fenceBy(grown).isPresent());
+    }
+
+    @Test
+    void originIsFoundAfterASecondForcedStartOnAnAddedMember() {
+        for (long origin = 1; origin <= 3; origin++) {
+            for (List<Long> members : List.of(List.of(origin, 4L), List.of(4L, 5L))) {
+                Precedence first = forced(origin, 100, _ -> {}).precedence();
+                Side again = side(side -> {
+                    side.member = 4;
+                    side.history = 20;
+                    side.members = Set.of(4L);
+                    side.removed = Set.of(1L, 2L, 3L, 5L);
+                    side.precedence = first.forced(identity(4, members), Instant.ofEpochMilli(200));
+                });
+
+                assertEquals(origin, side(_ -> {}).originOf(again));
+                assertWins(again, side(_ -> {}));
+                // It descends from a member that an earlier recovery has left behind.
+                assertWins(again, forced(1 + origin % 3, 50, _ -> {}));
+            }
+        }
+    }
+
+    @Test
+    void singleMemberAndItsCopyWithTheSamePrecedenceFenceNobody() {
+        assertNeitherWins(forced(1, 100, _ -> {}), forced(1, 100, side -> side.history = 99));
     }
 
     @Test
@@ -105,17 +136,28 @@ class SideTest {
     }
 
     private static Side forced(long id, long millis, Consumer<Draft> change) {
-        List<MemberInfo> all = LongStream.of(1, 2, 3)
-                .mapToObj(each -> new MemberInfo(each, "", List.of("http://m" + each), List.of()))
-                .toList();
         return side(side -> {
             side.member = id;
             side.history = 10 + id;
             side.members = Set.of(id);
-            side.removed = Set.of(3 - id, 3L);
-            side.precedence = Precedence.NONE.forced(new MemberIdentity(7, id, all), Instant.ofEpochMilli(millis));
+            side.removed = Set.of(1 + id % 3, 1 + (id + 1) % 3);
+            side.precedence = Precedence.NONE.forced(identity(id, List.of(1L, 2L, 3L)), Instant.ofEpochMilli(millis));
             change.accept(side);
         });
+    }
+
+    private static MemberIdentity identity(long id, List<Long> members) {
+        return new MemberIdentity(
+                7,
+                id,
+                members.stream()
+                        .map(each -> new MemberInfo(each, "", List.of("http://m" + each), List.of()))
+                        .toList());
+    }
+
+    private static void removeFirst(Draft side) {
+        side.members = Set.of(2L, 3L);
+        side.removed = Set.of(1L);
     }
 
     private static Side side(Consumer<Draft> change) {
@@ -127,7 +169,7 @@ class SideTest {
                 side.history,
                 side.informed,
                 side.serving,
-                side.members.size() == 1,
+                side.yields,
                 side.members,
                 side.removed,
                 side.copies,
@@ -140,6 +182,7 @@ class SideTest {
         long history = 10;
         boolean informed = true;
         boolean serving = true;
+        boolean yields = true;
         Set<Long> members = Set.of(1L, 2L, 3L);
         Set<Long> removed = Set.of();
         Set<Long> copies = Set.of();
