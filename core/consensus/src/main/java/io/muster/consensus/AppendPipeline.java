@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
 /// Lets the engine send new entries to a distant follower before earlier ones are acknowledged. MicroRaft has one
 /// request in flight, so a write would take up to two round trips. For the engine's thread.
 ///
-/// The engine still builds the requests and counts the responses. After a rejection, it continues from the last
-/// acknowledged entry.
+/// The engine still builds the requests and counts the responses. After a rejection, [PositionSearch]
+/// tells it where to continue.
 final class AppendPipeline {
     // Beyond this, bandwidth matters more than distance.
     private static final long MAX_BYTES = 1 << 20;
@@ -38,8 +38,6 @@ final class AppendPipeline {
         final PipelineDepth depth = new PipelineDepth();
         long bytes;
         long commitIndex;
-        boolean sentAhead;
-        boolean mustRewind;
 
         void clear() {
             requests.clear();
@@ -92,7 +90,6 @@ final class AppendPipeline {
         }
         if (message instanceof AppendEntriesFailureResponse) {
             window.clear();
-            window.mustRewind = window.sentAhead;
         } else if (message instanceof AppendEntriesSuccessResponse response) {
             while (!window.requests.isEmpty()
                     && window.requests.getFirst().number <= response.getFlowControlSequenceNumber()) {
@@ -112,12 +109,6 @@ final class AppendPipeline {
 
     private void advance(long to, Window window) {
         MemberEndpoint follower = new MemberEndpoint(to);
-        if (window.mustRewind) {
-            // The engine would go back one entry per round trip.
-            window.mustRewind = false;
-            window.sentAhead = false;
-            node.resumeAfter(follower, node.matchIndex(follower));
-        }
         if (window.requests.isEmpty()
                 || window.depth.additional() == 0
                 || !Feature.PIPELINED_APPENDS.isIn(outbox.versionOf(to))) {
@@ -130,7 +121,6 @@ final class AppendPipeline {
         }
         // The leader's own write queue has one more batch in flight.
         if (end < node.lastIndex() && window.requests.size() <= window.depth.additional() + 1) {
-            window.sentAhead = true;
             node.resumeAfter(follower, end);
         } else if (committed > window.commitIndex) {
             // The follower's own clients wait for this.

@@ -10,8 +10,7 @@ import java.util.stream.Collectors;
 
 /// The changes of the engine's group.
 final class EngineMembership {
-    /// The number of entries that a learner may lack when it becomes a voter: about as many as one request
-    /// carries.
+    /// The number of entries that a learner may lack when it becomes a voter.
     private static final int LACKING_MAX = 128;
 
     private final EngineNode node;
@@ -46,11 +45,6 @@ final class EngineMembership {
                 .changeMembership(
                         endpoint, step.mode(), node.node().getCommittedMembers().getLogIndex())
                 .whenComplete((_, _) -> onDone.run());
-        if (step == GroupStep.ADD_LEARNER && node.matchIndex(endpoint) == 0) {
-            // The engine would search for the end of the new member's log one entry at a time, backwards
-            // from its own end.
-            node.sendFromTheBeginning(endpoint);
-        }
     }
 
     /// Whether a member has nearly all of the leader's log. For the engine's thread.

@@ -12,7 +12,8 @@ import java.util.Random;
 public record EngineSettings(Duration heartbeat, Duration election, int snapshotEntries, EngineSizes sizes) {
     // A leader that has lost its followers accepts at most this many entries before it steps down.
     private static final int PENDING_ENTRIES = 4096;
-    private static final int ENTRIES_A_REQUEST = 128;
+    // A lagging follower needs a round trip per request. [MessageWriter] limits the bytes.
+    private static final int ENTRIES_A_REQUEST = 4096;
     private static final int ELECTIONS_A_DISK_MAY_TAKE = 5;
     private static final int SECONDS_NEVER = 1_000_000_000;
 

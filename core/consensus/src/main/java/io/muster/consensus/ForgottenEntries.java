@@ -7,7 +7,7 @@ import io.microraft.model.message.RaftMessage;
 /// its disk.
 ///
 /// MicroRaft relies on the acknowledgement and never sends earlier entries, so such a follower gets
-/// nothing more from this leader. Here, the follower counts as empty and gets the log from the beginning.
+/// nothing more from this leader. Here, the follower counts as empty until [PositionSearch] finds its log.
 final class ForgottenEntries {
     private ForgottenEntries() {}
 

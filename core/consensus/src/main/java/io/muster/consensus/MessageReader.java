@@ -133,7 +133,15 @@ final class MessageReader {
                 .setQuerySequenceNumber(in.getLong())
                 .setFlowControlSequenceNumber(in.getLong())
                 .build();
-        return in.hasRemaining() ? new CommitHint(response, in.getLong()) : response;
+        return in.hasRemaining() ? new CommitHint(response, in.getLong(), decodeTermEnds(in)) : response;
+    }
+
+    private static List<TermEnd> decodeTermEnds(ByteBuffer in) {
+        List<TermEnd> ends = new ArrayList<>();
+        for (int left = in.hasRemaining() ? Byte.toUnsignedInt(in.get()) : 0; left > 0; left--) {
+            ends.add(new TermEnd(in.getInt(), in.getLong()));
+        }
+        return ends;
     }
 
     private static SnapshotPart decodePart(byte[] bytes, int number, int count, ByteBuffer in) {

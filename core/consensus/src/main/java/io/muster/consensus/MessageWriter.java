@@ -40,8 +40,7 @@ final class MessageWriter {
                         .putLong(response.getQuerySequenceNumber())
                         .putLong(response.getFlowControlSequenceNumber())
                         .flip();
-            case CommitHint hint ->
-                encodeRejection(hint, 8).putLong(hint.committed()).flip();
+            case CommitHint hint -> encodeHint(hint);
             case AppendEntriesFailureResponse response ->
                 encodeRejection(response, 0).flip();
             case InstallSnapshotRequest request -> encodeSnapshot(request);
@@ -102,6 +101,17 @@ final class MessageWriter {
         for (LogEntry entry : entries.subList(0, count)) {
             byte[] operation = operationOf(entry);
             frame.putInt(entry.getTerm()).putInt(operation.length).put(operation);
+        }
+        return frame.flip();
+    }
+
+    private static ByteBuffer encodeHint(CommitHint hint) {
+        List<TermEnd> ends = hint.uncommitted();
+        ByteBuffer frame = encodeRejection(hint, 8 + (ends.isEmpty() ? 0 : 1 + 12 * ends.size()))
+                .putLong(hint.committed());
+        if (!ends.isEmpty()) {
+            frame.put((byte) ends.size());
+            ends.forEach(end -> frame.putInt(end.term()).putLong(end.index()));
         }
         return frame.flip();
     }

@@ -261,7 +261,7 @@ public final class MicroRaftEngine implements RaftEngine {
 
     // The transport is created first.
     private RaftMessage limited(RaftMessage response) {
-        return CommitHint.addTo(emptyLog.limited(filter.limited(response)), node.commitIndex());
+        return CommitHint.addTo(emptyLog.limited(filter.limited(response)), node);
     }
 
     private RaftMessage instead(long to, RaftMessage message) {

@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 /// and install it on its own thread, and serve followers only from the log on the heap. For the engine's thread.
 ///
 /// - [LogTrimmer] limits the engine's log, and [SnapshotSchedule] the log on disk.
+/// - [PositionSearch] finds what a follower lacks.
 /// - [CatchUp] serves lagging followers from the disk, and [SnapshotReceiver] is the follower's side.
 ///
 /// The messages are the engine's own, with trailing fields that version 1 builds ignore. So there is one protocol
@@ -40,6 +41,7 @@ final class StateTransfer implements AutoCloseable {
     private final Checkpoints checkpoints;
     private final CatchUp catchUp;
     private final RepeatedRequests repeats;
+    private final PositionSearch search;
     private final IncomingSnapshot incoming;
     private final SnapshotReceiver receiver;
 
@@ -82,6 +84,7 @@ final class StateTransfer implements AutoCloseable {
                 scheduler::nanoTime,
                 send));
         this.repeats = new RepeatedRequests(node);
+        this.search = new PositionSearch(node);
         this.incoming = new IncomingSnapshot(storage, replica);
         this.receiver = new SnapshotReceiver(
                 node,
@@ -103,6 +106,7 @@ final class StateTransfer implements AutoCloseable {
             case AppendEntriesRequest request when !takesEntriesOf(request) -> filter.takeForHeartbeat(request);
             case AppendEntriesSuccessResponse _, AppendEntriesFailureResponse _ -> {
                 repeats.heard(message);
+                search.heard(message);
                 filter.handle(message);
                 catchUp.heard(message);
             }
@@ -112,6 +116,7 @@ final class StateTransfer implements AutoCloseable {
 
     /// See [CatchUp#instead] and [RepeatedRequests].
     RaftMessage instead(long to, RaftMessage message) {
+        search.sent(to, message);
         return repeats.instead(to, catchUp.instead(to, message));
     }
 

@@ -33,13 +33,15 @@ final class EngineCluster {
     static final int PART_BYTES = 4096;
 
     private static final List<Long> IDS = List.of(1L, 2L, 3L);
-    private static final long LATENCY_NANOS = 200_000;
 
     private final EngineSettings settings;
     private final Timeline timeline = new Timeline();
     private final Random random = new Random(1);
     private final List<Node> nodes;
     private long batches;
+
+    /// The time that a message takes one way.
+    Duration latency = Duration.ofNanos(200_000);
 
     /// Changes the messages from and to member 3. They are frames without their length and kind.
     UnaryOperator<ByteBuffer> onTheWay = UnaryOperator.identity();
@@ -53,7 +55,7 @@ final class EngineCluster {
         nodes = IDS.stream().map(id -> new Node(id, replicas.get())).toList();
         nodes.get(0).start();
         nodes.get(1).start();
-        runUntil("a leader", () -> nodes.stream().anyMatch(Node::leads));
+        runUntil("a leader", this::hasLeader);
     }
 
     Node leader() {
@@ -77,6 +79,15 @@ final class EngineCluster {
         int before = leader.replica.applied;
         leader.engine().propose(Operation.Batch.of(leader.id, batches, set), () -> fail("refused"));
         runUntil("the write", () -> leader.replica.applied > before);
+    }
+
+    /// The simulated time.
+    Duration now() {
+        return Duration.ofNanos(timeline.nanos());
+    }
+
+    boolean hasLeader() {
+        return nodes.stream().anyMatch(Node::leads);
     }
 
     void run(Duration time) {
@@ -165,7 +176,7 @@ final class EngineCluster {
             target.bytesReceived += frame.limit();
             target.linkBusyUntil = Math.max(target.linkBusyUntil, timeline.nanos())
                     + frame.limit() * 1_000_000_000L / target.bytesPerSecond;
-            timeline.at(target.linkBusyUntil + LATENCY_NANOS, () -> {
+            timeline.at(target.linkBusyUntil + latency.toNanos(), () -> {
                 if (target.engine != null) {
                     target.engine.receive(id, message);
                 }

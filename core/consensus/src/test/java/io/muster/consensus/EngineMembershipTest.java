@@ -13,6 +13,7 @@ import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.muster.consensus.Operation.NewTerm;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,7 @@ class EngineMembershipTest {
     private final EngineMembership changes =
             new EngineMembership(bench.inner(), new EngineClock(Duration.ofMillis(100), System::nanoTime));
 
-    /// Why there is more to adding a member than asking for it. If this fails, the engine has learned it.
+    /// Why there is a [PositionSearch]. If this fails, the engine has learned it.
     @Test
     void theEngineAloneLooksForANewcomersPlaceOneEntryAtATime() {
         lead();
@@ -45,7 +46,11 @@ class EngineMembershipTest {
     void aNewcomerGetsTheLogFromTheBeginning() {
         lead();
         take(GroupStep.ADD_LEARNER, NEWCOMER.id());
+        PositionSearch search = new PositionSearch(bench.inner());
+        search.sent(NEWCOMER.id(), lastTo(NEWCOMER));
+        search.heard(new CommitHint(nothingThere(lastTo(NEWCOMER)), 0, List.of()));
         assertEquals(1, followerOf(NEWCOMER).nextIndex());
+        assertEquals(42, lastTo(NEWCOMER).getLogEntries().size());
         assertFalse(changes.hasCaughtUp(NEWCOMER.id()));
         acknowledgeAll();
         assertEquals(Set.of(1L, 2L, 3L, 4L), changes.group().members());

@@ -84,6 +84,14 @@ class MessageTest {
                 .setMembers(List.of(SELF, SECOND, THIRD))
                 .setVotingMembers(List.of(SELF, SECOND))
                 .build();
+        var rejection = MODELS.createAppendEntriesFailureResponseBuilder()
+                .setGroupId(MessageKind.GROUP)
+                .setSender(SECOND)
+                .setTerm(3)
+                .setExpectedNextIndex(4)
+                .setQuerySequenceNumber(5)
+                .setFlowControlSequenceNumber(6)
+                .build();
         return Stream.of(
                 append(List.of()),
                 append(List.of(BenchNode.entry(1, 2), entry(2, 10))),
@@ -95,14 +103,9 @@ class MessageTest {
                         .setQuerySequenceNumber(5)
                         .setFlowControlSequenceNumber(6)
                         .build(),
-                MODELS.createAppendEntriesFailureResponseBuilder()
-                        .setGroupId(MessageKind.GROUP)
-                        .setSender(SECOND)
-                        .setTerm(3)
-                        .setExpectedNextIndex(4)
-                        .setQuerySequenceNumber(5)
-                        .setFlowControlSequenceNumber(6)
-                        .build(),
+                rejection,
+                new CommitHint(rejection, 2, List.of()),
+                new CommitHint(rejection, 2, List.of(new TermEnd(1, 7), new TermEnd(2, 9))),
                 MODELS.createInstallSnapshotRequestBuilder()
                         .setGroupId(MessageKind.GROUP)
                         .setSender(SECOND)

@@ -47,7 +47,7 @@ class LogTrimmerTest {
         assertThrows(NullPointerException.class, () -> log.getLogEntry(45));
     }
 
-    /// The laggard has nothing, and is asked for one entry after the other, from the end of the log on.
+    /// The laggard has nothing, and rejects every request.
     @Test
     void itServesALaggardOnceItLeads() throws Exception {
         try (ScriptedMember member = ScriptedMember.start(root, ScriptedMember.quiet(100))) {
