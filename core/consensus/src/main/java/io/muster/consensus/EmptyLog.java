@@ -8,6 +8,7 @@ import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
+import io.muster.storage.LogPosition;
 import io.muster.storage.LogRecord;
 import io.muster.storage.SnapshotMeta;
 import io.muster.storage.Storage;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +41,14 @@ import org.slf4j.LoggerFactory;
 /// This state is saved before anything else that the other members send. Otherwise, after a restart with part
 /// of the log or with a recorded term, the member would seem to have forgotten nothing.
 ///
-/// For the engine's thread, except [#counts].
+/// A member that knows where its former log ended has forgotten nothing that Raft needs. That is one under
+/// repair whose WAL was intact, which also keeps its term and vote, or one that has never had a log. It
+/// acknowledges what it stores, and votes as if it still had the former log: only for candidates that are at
+/// least as current. It stands for election once its own log is. Raft uses a voter's log for nothing but
+/// this comparison, so every leader still has each entry that was committed with this member's
+/// acknowledgement. Decision 10 has the whole argument.
+///
+/// For the engine's thread, except [#counts] and [#completesQuorum].
 final class EmptyLog {
     private static final Logger LOG = LoggerFactory.getLogger(EmptyLog.class);
 
@@ -53,6 +62,7 @@ final class EmptyLog {
     private final Map<Integer, RaftEndpoint> votes = new HashMap<>();
     private volatile boolean mayHaveForgotten;
     private volatile boolean othersHaveOne;
+    private volatile @Nullable LogPosition formerEnd;
     private boolean logged;
 
     /// @param remember saves whether this member lacks a log that other members have
@@ -62,6 +72,7 @@ final class EmptyLog {
         this.uncounted = new UncountedResponses(node);
         this.restarted = recovered.lacking();
         this.othersHaveOne = restarted;
+        this.formerEnd = recovered.formerEnd().orElse(null);
         long snapshot = recovered.snapshot().map(found -> found.meta().index()).orElse(0L);
         this.start = snapshot == SnapshotMeta.RESTORED_INDEX ? snapshot : 0;
         this.mayHaveForgotten = restarted || (recovered.entries().isEmpty() && snapshot == start);
@@ -76,9 +87,33 @@ final class EmptyLog {
         }
     }
 
-    /// Whether this member counts for majorities: it may vote, stand for election and acknowledge entries.
+    /// Whether this member counts for majorities without any restriction.
     boolean counts() {
         return !(mayHaveForgotten && othersHaveOne);
+    }
+
+    /// Whether this member may vote and acknowledge entries.
+    boolean completesQuorum() {
+        return formerEnd != null || counts();
+    }
+
+    boolean mayStand() {
+        return counts() || reachesFormerEnd(node.end());
+    }
+
+    private boolean reachesFormerEnd(LogPosition end) {
+        LogPosition former = formerEnd;
+        return former != null && end.reaches(former);
+    }
+
+    private boolean mayHear(RaftMessage election) {
+        return switch (election) {
+            case PreVoteRequest request ->
+                reachesFormerEnd(new LogPosition(request.getLastLogTerm(), request.getLastLogIndex()));
+            case VoteRequest request ->
+                reachesFormerEnd(new LogPosition(request.getLastLogTerm(), request.getLastLogIndex()));
+            default -> mayStand();
+        };
     }
 
     /// Passes a message to `engine`, unless this member must ignore it for the time being.
@@ -100,14 +135,14 @@ final class EmptyLog {
                 remember.accept(true);
             }
         }
-        if (!counts() && isOfAnElection(message)) {
+        if (!counts() && isOfAnElection(message) && !mayHear(message)) {
             tell();
             return;
         }
         engine.accept(message);
         noteVote();
         // Not earlier, because the engine responds before it looks at the group changes among the new entries.
-        if (!counts() && isOnlyOther(message)) {
+        if (!counts() && isOnlyOther(message) && (formerEnd == null || mayStand())) {
             takePart();
         }
     }
@@ -121,14 +156,18 @@ final class EmptyLog {
 
     /// The response that may be sent instead of the engine's.
     RaftMessage limited(RaftMessage response) {
-        return counts() ? response : uncounted.instead(response);
+        return completesQuorum() ? response : uncounted.instead(response);
     }
 
     /// Call when the other members are known to have a log that this member's is not part of.
     void distrust() {
         mayHaveForgotten = true;
         othersHaveOne = true;
-        remember.accept(true);
+        // Only a first start holds for every history.
+        if (!LogPosition.NONE.equals(formerEnd)) {
+            formerEnd = null;
+            remember.accept(true);
+        }
     }
 
     /// Call when a write that this member has proposed since its start is applied.
@@ -148,13 +187,15 @@ final class EmptyLog {
     private void takePart() {
         remember.accept(false);
         mayHaveForgotten = false;
+        logged |= formerEnd != null;
+        formerEnd = null;
         if (logged) {
             LOG.info("this member has received the log and takes part in elections");
         }
     }
 
     private void tell() {
-        if (!logged) {
+        if (!logged && formerEnd == null) {
             logged = true;
             LOG.warn(
                     "{}. It counts for no majority until the others have committed a write without it",

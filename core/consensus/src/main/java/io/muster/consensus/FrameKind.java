@@ -69,6 +69,10 @@ public final class FrameKind {
     /// the history ID and a number. Needs cluster version 4.
     public static final byte REPAIR = 26;
 
+    /// The log of a member that waits for its repair, or the response of a voter without a leader. Contains 1 byte,
+    /// which is 1 for a response, the history ID, two positions and any entries. Needs cluster version 5.
+    public static final byte LOG_OFFER = 27;
+
     /// Request of a member with an overdue keepalive. Contains the number, the milliseconds that the sender has waited
     /// for its disk, the index of its group (8 bytes each) and the v3 command. Needs cluster version 4.
     public static final byte KEEPALIVE = 32;

@@ -6,10 +6,13 @@ import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
 import io.muster.host.loop.Scheduler;
 import io.muster.storage.Halt;
+import io.muster.storage.LogPosition;
+import io.muster.storage.LogRecord;
 import io.muster.storage.Storage;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -126,7 +129,7 @@ public final class MicroRaftEngine implements RaftEngine {
                 transport::send,
                 outbox::versionOf,
                 this::halt);
-        this.urgent = new UrgentHeartbeats(node, clock, outbox, this::counts, transfer::handle);
+        this.urgent = new UrgentHeartbeats(node, clock, outbox, this::completesQuorum, transfer::handle);
         this.pipeline = new AppendPipeline(node, outbox, scheduler::nanoTime, transport::send);
         this.inbox = new MessageInbox(thread, this::hear);
         this.pauses = new AnnouncedPauses(node, clock, settings, thread.loop(), outbox);
@@ -277,6 +280,22 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     @Override
+    public boolean completesQuorum() {
+        return emptyLog.completesQuorum();
+    }
+
+    @Override
+    public LogPosition end() {
+        return node.end();
+    }
+
+    @Override
+    public LogPosition takeOver(long from, LogPosition end, LogPosition previous, List<LogRecord.Entry> entries) {
+        return new OfferedEntries(node, request -> thread.withoutQueueing(() -> transfer.handle(request)))
+                .takeOver(from, end, previous, entries);
+    }
+
+    @Override
     public void ownWriteCommitted() {
         thread.submit(emptyLog::ownWriteCommitted);
     }
@@ -291,7 +310,7 @@ public final class MicroRaftEngine implements RaftEngine {
         if (request instanceof PreVoteRequest && (leadership.defersElection() || slowVoters.areVoting())) {
             return false;
         }
-        return emptyLog.counts() && node.isVoter() && !transfer.isInstalling();
+        return emptyLog.mayStand() && node.isVoter() && !transfer.isInstalling();
     }
 
     @Override

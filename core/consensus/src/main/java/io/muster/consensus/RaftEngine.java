@@ -1,7 +1,10 @@
 package io.muster.consensus;
 
+import io.muster.storage.LogPosition;
+import io.muster.storage.LogRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -109,6 +112,21 @@ public interface RaftEngine extends AutoCloseable {
     /// Whether this member counts for majorities. One that may have lost its disk does not until a write of
     /// its own is committed, see [EmptyLog].
     boolean counts();
+
+    /// Whether this member votes and acknowledges what it stores. It does so before it [#counts] if it knows where its
+    /// former log ended.
+    boolean completesQuorum();
+
+    /// The end of the log. For the engine's thread.
+    LogPosition end();
+
+    /// Appends entries of a damaged member's log, if that is more current and this member has no leader. For the
+    /// engine's thread.
+    ///
+    /// @param end the end of the other log
+    /// @param previous the entry before `entries`
+    /// @return the last of the entries if they were appended, and otherwise the last committed one
+    LogPosition takeOver(long from, LogPosition end, LogPosition previous, List<LogRecord.Entry> entries);
 
     /// Call when a write that this member has proposed since its start is applied.
     void ownWriteCommitted();

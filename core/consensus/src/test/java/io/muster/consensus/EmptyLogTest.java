@@ -215,7 +215,7 @@ class EmptyLogTest {
     }
 
     private static Storage.Recovered recovered(LogRecord.Vote... votes) {
-        return new Storage.Recovered(List.of(votes), Optional.empty(), List.of(), 0, false);
+        return new Storage.Recovered(List.of(votes), Optional.empty(), List.of(), 0, false, Optional.empty());
     }
 
     private static RaftMessage preVote(RaftEndpoint candidate, int term, int lastTerm, long lastIndex) {

@@ -344,7 +344,7 @@ public final class Member implements MemberView, AutoCloseable {
 
     /// Whether it started without data and does not count for a quorum yet.
     public boolean lacksLog() {
-        return !parts.engine.counts();
+        return !parts.engine.completesQuorum();
     }
 
     /// The warning about a cluster that runs from a copy of a member's data directory.

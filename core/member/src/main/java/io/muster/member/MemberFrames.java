@@ -8,6 +8,7 @@ import io.muster.member.health.MemoryWatch;
 import io.muster.member.membership.LearnerSync;
 import io.muster.member.membership.RollCall;
 import io.muster.member.membership.SeenVersions;
+import io.muster.member.repair.LogOffer;
 import io.muster.member.repair.RepairFrame;
 import io.muster.member.replica.MemberLinks;
 import io.muster.member.replica.ReplicatedKeyspace;
@@ -51,6 +52,7 @@ record MemberFrames(
                 case FrameKind.ROLL_CALL_PRESENT -> rollCall.answered(from, frame.getLong(), frame.get() == 1);
                 case FrameKind.SEEN_VERSIONS, FrameKind.SEEN_VERSIONS_ARE -> seenVersions.receive(from, kind, frame);
                 case FrameKind.REPAIR -> repairs.received(from, RepairFrame.decode(frame));
+                case FrameKind.LOG_OFFER -> repairs.received(from, LogOffer.decode(frame));
                 case FrameKind.KEEPALIVE, FrameKind.KEEPALIVE_APPLIED, FrameKind.KEEPALIVE_EXTENDED ->
                     v3.log().relay.receive(from, kind, frame);
                 default -> keyspace.receive(from, kind, frame);

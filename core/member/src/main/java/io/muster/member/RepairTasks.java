@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.host.process.ProcessMeters;
 import io.muster.member.apply.V3Replica;
 import io.muster.member.repair.FileScan;
+import io.muster.member.repair.LogOffer;
 import io.muster.member.repair.RepairArbiter;
 import io.muster.member.repair.RepairContext;
 import io.muster.member.repair.RepairFrame;
@@ -58,6 +59,11 @@ final class RepairTasks {
                 grants.asked(from, frame);
             }
         });
+    }
+
+    /// May be called from any thread.
+    void received(long from, LogOffer offer) {
+        context.engine().execute(() -> grants.offered(from, offer));
     }
 
     void close() {

@@ -292,10 +292,25 @@ public final class DataDir implements MemberFiles {
         Path mark = member.resolve(LACKING);
         if (lacking && !Files.exists(mark)) {
             FilePermissions.open(mark, CREATE_NEW, WRITE).close();
+        } else if (lacking && Files.size(mark) > 0) {
+            write(member, LACKING, "");
         } else if (!lacking) {
             Files.deleteIfExists(mark);
         }
         force(member);
+    }
+
+    // Earlier releases only look whether the file exists, and delete it as a whole.
+    @Override
+    public void setLacking(LogPosition formerEnd) throws IOException {
+        MirroredFile.writeChecked(member, LACKING, formerEnd.toText());
+    }
+
+    @Override
+    public Optional<LogPosition> formerEnd() throws IOException {
+        return isLacking()
+                ? MirroredFile.readChecked(member.resolve(LACKING)).flatMap(LogPosition::parse)
+                : Optional.empty();
     }
 
     @Override

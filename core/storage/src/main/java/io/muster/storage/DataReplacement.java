@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,13 +25,20 @@ public final class DataReplacement {
 
     private DataReplacement() {}
 
-    /// Stops the member from counting toward a quorum, and has its next start replace its data. Call only when a
-    /// quorum has granted the repair.
-    public static void begin(MemberFiles files, Disk disk, String finding) throws IOException {
+    /// Has the member's next start replace its data. Call only when another member has all that it has acknowledged.
+    ///
+    /// @param log the member's WAL, whose end is saved first; null if it is damaged, so that the member stops
+    ///     counting toward a quorum
+    public static void begin(MemberFiles files, Disk disk, String finding, @Nullable IntactLog log) throws IOException {
         DamageFiles damage = files.damage();
         List<LogRecord.Vote> votes = lastVotes(files, disk);
         votes.add(damage.mark().map(DamageMark::vote).orElse(new LogRecord.Vote(0, 0)));
-        files.setLacking(true);
+        if (log == null) {
+            files.setLacking(true);
+        } else {
+            votes.add(log.vote());
+            files.setLacking(log.end());
+        }
         damage.deleteOld();
         damage.save(new DamageMark(Stage.GRANTED, finding, Collections.max(votes, BY_AGE)));
     }
@@ -88,7 +96,7 @@ public final class DataReplacement {
                 position = placed == null ? position + 8 : placed.end();
             }
         } catch (IOException e) {
-            // The member does not vote until it has caught up, so a forgotten vote does no harm.
+            // A member with a damaged WAL does not vote until it has caught up, so a forgotten vote does no harm.
             LOG.warn("cannot read the vote in {}", Reason.of(segment, e));
         }
     }

@@ -22,6 +22,7 @@ final class LogReader {
     private final MemberPaths files;
     private final Disk disk;
     private final LogEnd savedEnd;
+    private Visitor visitor = (_, _, _, _) -> {};
     private final List<LogRecord.Entry> entries = new ArrayList<>();
     private final List<ClosedSegment> closed = new ArrayList<>();
     private final EntryIndex index;
@@ -86,6 +87,21 @@ final class LogReader {
             Contents needed = new LogReader(files, disk, snapshotIndex, snapshotIndex).readSegments();
             LOG.warn("{}; the newest snapshot does not need that file", e.finding());
             return needed;
+        }
+    }
+
+    /// The receiver of records, each with the part of its segment that it occupies.
+    interface Visitor {
+        void visit(LogRecord record, Path segment, int start, int end);
+    }
+
+    /// Checks the segments as [#read] does, whether or not a snapshot precedes them. Entries have no payload.
+    static void visit(MemberPaths files, Disk disk, long unneededThrough, Visitor visitor) throws IOException {
+        LogReader reader = new LogReader(files, disk, Long.MAX_VALUE - 1, unneededThrough);
+        reader.visitor = visitor;
+        Tail tail = reader.readSegments().tail();
+        if (tail != null) {
+            tail.file().close();
         }
     }
 
@@ -279,9 +295,11 @@ final class LogReader {
             throw DamagedData.ofLog("log file " + path + " has an invalid header", "it");
         }
         checkHead(path, head, sequence);
+        visitor.visit(head, path, 0, scan.ends().getFirst());
         for (int i = 1; i < scan.records().size(); i++) {
             LogRecord record = scan.records().get(i);
             index.add(record, path, scan.ends().get(i - 1), scan.ends().get(i));
+            visitor.visit(record, path, scan.ends().get(i - 1), scan.ends().get(i));
             switch (record) {
                 case LogRecord.Head _ -> {}
                 case LogRecord.Vote vote -> votes.add(vote);

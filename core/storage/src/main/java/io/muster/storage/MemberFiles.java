@@ -63,8 +63,15 @@ public interface MemberFiles extends MemberPaths, AutoCloseable {
     /// Whether the log is known to lack entries.
     boolean isLacking();
 
-    /// Saves whether the log lacks entries.
+    /// Saves whether the log lacks entries, and forgets the [#formerEnd].
     void setLacking(boolean lacking) throws IOException;
+
+    /// Saves that the log lacks entries, and the [#formerEnd].
+    void setLacking(LogPosition formerEnd) throws IOException;
+
+    /// The end of the log that a lacking member had before its present one, if that is known. It is
+    /// [LogPosition#NONE] for a member that has never had another.
+    Optional<LogPosition> formerEnd() throws IOException;
 
     /// Returns once the identity is durable. The process that saved it may have been killed before that.
     void force() throws IOException;

@@ -52,12 +52,14 @@ public final class Storage implements AutoCloseable {
     ///     ones stay on the disk, because they may be as large as the state, see [#replay]
     /// @param committed the index up to which they are known to be committed
     /// @param lacking whether the member was stopped before it had received the whole log, see [#setLacking]
+    /// @param formerEnd see [MemberFiles#formerEnd]
     public record Recovered(
             List<LogRecord.Vote> votes,
             Optional<Snapshot> snapshot,
             List<LogRecord.Entry> entries,
             long committed,
-            boolean lacking) {
+            boolean lacking,
+            Optional<LogPosition> formerEnd) {
         /// The member's term, and its vote in that term.
         public LogRecord.Vote vote() {
             return LogRecord.Vote.last(votes);
@@ -98,7 +100,12 @@ public final class Storage implements AutoCloseable {
                 log.flush();
             }
             Recovered recovered = new Recovered(
-                    contents.votes(), snapshot, contents.entries(), contents.committed(), files.isLacking());
+                    contents.votes(),
+                    snapshot,
+                    contents.entries(),
+                    contents.committed(),
+                    files.isLacking(),
+                    formerEnd(files, contents));
             LOG.info(
                     "log read dir={} term={} snapshotIndex={} entries={}",
                     files.wal(),
@@ -109,6 +116,15 @@ public final class Storage implements AutoCloseable {
         } catch (IOException e) {
             throw new UnusableDataDir("cannot read the log in " + files.wal() + ": " + Reason.of(e), e);
         }
+    }
+
+    // It is void if the vote was lost with a damaged mark, or if an earlier release has begun a repair since a first
+    // start.
+    private static Optional<LogPosition> formerEnd(MemberFiles files, LogReader.Contents log) throws IOException {
+        return files.formerEnd()
+                .filter(end -> end.equals(LogPosition.NONE)
+                        ? !files.damage().hasOld()
+                        : LogRecord.Vote.last(log.votes()).term() >= end.term());
     }
 
     public MemberIdentity identity() {
@@ -192,7 +208,8 @@ public final class Storage implements AutoCloseable {
     /// Releases the recovered entries, which the engine has taken over.
     public void forgetRecoveredEntries() {
         Recovered all = recovered;
-        recovered = new Recovered(all.votes(), all.snapshot(), List.of(), all.committed(), all.lacking());
+        recovered =
+                new Recovered(all.votes(), all.snapshot(), List.of(), all.committed(), all.lacking(), all.formerEnd());
     }
 
     /// The directory of the v3 store. It does not exist before v3 is used.

@@ -184,7 +184,7 @@ class DataReplacementTest {
 
     private void beginRepair() throws IOException {
         try (DataDir files = files()) {
-            DataReplacement.begin(files, new FileDisk(), "a file is damaged");
+            DataReplacement.begin(files, new FileDisk(), "a file is damaged", null);
             assertTrue(files.isLacking());
         }
     }

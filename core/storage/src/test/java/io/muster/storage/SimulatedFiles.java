@@ -18,6 +18,7 @@ public final class SimulatedFiles implements MemberFiles {
     private Precedence precedence = Precedence.NONE;
     private PeerVersions peerVersions = PeerVersions.NONE;
     private boolean lacking;
+    private @Nullable LogPosition formerEnd;
     private boolean hasOld;
     private LogEnd logEnd = LogEnd.UNKNOWN;
 
@@ -135,6 +136,18 @@ public final class SimulatedFiles implements MemberFiles {
     @Override
     public void setLacking(boolean lacks) {
         lacking = lacks;
+        formerEnd = null;
+    }
+
+    @Override
+    public void setLacking(LogPosition end) {
+        lacking = true;
+        formerEnd = end;
+    }
+
+    @Override
+    public Optional<LogPosition> formerEnd() {
+        return Optional.ofNullable(formerEnd);
     }
 
     @Override

@@ -171,7 +171,7 @@ final class EmbeddedBackend implements Backend {
             if (settings.membership().members().size() == 1) {
                 throw e;
             }
-            try (RepairWait wait = Member.awaitRepair(settings, machine, new RepairNeed(e.finding(), false))) {
+            try (RepairWait wait = Member.awaitRepair(settings, machine, RepairNeed.of(e))) {
                 wait.await(START_LIMIT);
             }
             return Member.start(settings, machine, meters);

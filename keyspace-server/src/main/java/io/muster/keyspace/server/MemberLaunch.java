@@ -67,7 +67,7 @@ record MemberLaunch(
             }
             // Clients turn to other members at once if the connection is refused.
             sockets.close();
-            return repairAndStart(new RepairNeed(e.finding(), false), repairLimit);
+            return repairAndStart(RepairNeed.of(e), repairLimit);
         } catch (UnusableDataDir | ListenFailure e) {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
         }

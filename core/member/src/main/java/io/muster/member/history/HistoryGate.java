@@ -66,7 +66,7 @@ public final class HistoryGate implements FrameReceiver {
         HistoryClaim other = claim;
         HistoryClaim self = own.claim();
         byte kind = frame.get(frame.position());
-        if (kind == FrameKind.REPAIR) {
+        if (kind == FrameKind.REPAIR || kind == FrameKind.LOG_OFFER) {
             // It names its history itself.
             frames.onFrame(from, frame);
         } else if (other == null) {

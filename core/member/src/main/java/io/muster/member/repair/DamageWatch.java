@@ -85,7 +85,7 @@ public final class DamageWatch {
                 Optional<DamagedData> damage = fault instanceof Error ? Optional.empty() : V3Damage.behind(fault);
                 damage.ifPresent(DamageWatch.this::found);
                 if (damage.isPresent() && isRepairable()) {
-                    need.complete(new RepairNeed(damage.get().finding(), false));
+                    need.complete(RepairNeed.of(damage.get()));
                 } else {
                     process.halt(line);
                 }

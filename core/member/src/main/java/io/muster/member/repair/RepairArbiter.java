@@ -3,6 +3,8 @@ package io.muster.member.repair;
 import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.membership.RepairGrant;
+import io.muster.storage.LogPosition;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,6 +52,22 @@ public final class RepairArbiter {
             invitedNanos = member.scheduler().nanoTime();
             var _ = member.links().send(from, request.withConsent().encode());
         }
+    }
+
+    /// Handles the offer of a waiting member. Only a sound voter without a leader responds: it may be elected with that
+    /// member's vote, and can then send it a copy.
+    public void offered(long from, LogOffer offer) {
+        RaftEngine engine = member.engine();
+        if (offer.response()
+                || offer.history() != member.history().getAsLong()
+                || engine.status().leaderId() != 0
+                || !engine.counts()
+                || !engine.group().voters().contains(member.self())
+                || !member.damage().finding().isEmpty()) {
+            return;
+        }
+        LogPosition taken = engine.takeOver(from, offer.end(), offer.previous(), offer.entries());
+        var _ = member.links().send(from, new LogOffer(true, offer.history(), engine.end(), taken, List.of()).encode());
     }
 
     /// Whether a member has recently reported damage. May be called from any thread.

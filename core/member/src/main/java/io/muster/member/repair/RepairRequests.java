@@ -59,7 +59,7 @@ public final class RepairRequests {
         if (consent.number() == RepairFrame.RUNNING
                 && consent.history() == member.history().getAsLong()
                 && !finding.isEmpty()) {
-            member.damage().need().complete(new RepairNeed(finding, true));
+            member.damage().need().complete(new RepairNeed(finding, true, false));
         }
     }
 

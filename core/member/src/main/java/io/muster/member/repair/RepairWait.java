@@ -15,6 +15,8 @@ import io.muster.storage.DataReplacement;
 import io.muster.storage.DataSettings;
 import io.muster.storage.Disk;
 import io.muster.storage.History;
+import io.muster.storage.IntactLog;
+import io.muster.storage.LogPosition;
 import io.muster.storage.MemberFiles;
 import io.muster.storage.MemberIdentity;
 import io.muster.storage.UnusableDataDir;
@@ -22,17 +24,23 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A stopped member that waits for the grant of its repair. It holds its data directory and its peer links, and takes
 /// no part in Raft. After [#done] and [#close], start the member again.
+///
+/// Members without a leader can grant nothing, and may need this one for a quorum. It then starts on its old files if
+/// they are usable. Otherwise, if its WAL is intact, it makes sure that a sound voter has all of its log, and sets its
+/// files aside without a grant. It can then vote for that member.
 public final class RepairWait implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RepairWait.class);
 
@@ -46,6 +54,8 @@ public final class RepairWait implements AutoCloseable {
     private final EventLoop loop;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final Set<Long> peers = new LinkedHashSet<>();
+    private final @Nullable IntactLog log;
+    private final LeaderlessPeers leaderless;
     private final PeerLinks links;
 
     private long reminders;
@@ -75,6 +85,8 @@ public final class RepairWait implements AutoCloseable {
         Optional<History> history = setup.files.history();
         requirePeers(need.finding(), identity, history, setup.data);
         this.request = new RepairFrame(false, history.orElseThrow().id(), setup.scheduler.random() | 1);
+        this.log = Feature.REPAIR_VOTES.isIn(identity.clusterVersion()) && !need.shortLog() ? readLog(setup) : null;
+        this.leaderless = new LeaderlessPeers(setup.election, setup.scheduler);
         this.begunNanos = setup.scheduler.nanoTime();
         this.loop = setup.scheduler.newLoop("repair", done::completeExceptionally);
         identity.members().stream()
@@ -91,6 +103,15 @@ public final class RepairWait implements AutoCloseable {
         LOG.error("{}; asking the other members to grant its repair", need.finding());
         loop.repeat(this::ask, RepairContext.requestPause(setup.election));
         loop.start();
+    }
+
+    private static @Nullable IntactLog readLog(Setup setup) {
+        try {
+            return IntactLog.read(setup.files, setup.disk).orElse(null);
+        } catch (IOException e) {
+            LOG.warn("cannot read the WAL, so this member will not vote during its repair: {}", Reason.of(e));
+            return null;
+        }
     }
 
     /// Checks that a member has peers that could grant its repair.
@@ -146,8 +167,7 @@ public final class RepairWait implements AutoCloseable {
         }
         long waited = setup.scheduler.nanoTime() - begunNanos;
         if (need.usable() && waited > RepairContext.patience(setup.election).toNanos()) {
-            LOG.warn("no quorum has granted the repair; this member continues with its damaged files");
-            done.complete(null);
+            continueDamaged();
             return;
         }
         if (waited / REMINDER_NANOS > reminders) {
@@ -158,25 +178,57 @@ public final class RepairWait implements AutoCloseable {
             if (Feature.REPAIR.isIn(links.versionOf(peer))) {
                 var _ = links.send(peer, request.encode());
             }
+            if (Feature.REPAIR_VOTES.isIn(links.versionOf(peer)) && (log != null || need.usable())) {
+                LogPosition end = log == null ? LogPosition.NONE : log.end();
+                var _ = links.send(peer, new LogOffer(false, request.history(), end, end, List.of()).encode());
+            }
         }
+    }
+
+    private void continueDamaged() {
+        LOG.warn("no quorum has granted the repair; this member continues with its damaged files");
+        done.complete(null);
     }
 
     // The leader may be a member that was added while this one was away.
     private void received(long from, ByteBuffer frame) {
-        boolean granted =
-                frame.get() == FrameKind.REPAIR && RepairFrame.decode(frame).equals(request.withConsent());
+        byte kind = frame.get();
+        boolean granted = kind == FrameKind.REPAIR && RepairFrame.decode(frame).equals(request.withConsent());
+        LogOffer offer = kind == FrameKind.LOG_OFFER ? LogOffer.decode(frame) : null;
         loop.execute(() -> {
             peers.add(from);
-            if (granted && !done.isDone()) {
-                replaceData(from);
+            if (done.isDone()) {
+                return;
+            }
+            if (granted) {
+                replaceData("member " + Long.toHexString(from) + " has granted the repair");
+            } else if (offer != null && offer.response() && offer.history() == request.history()) {
+                completeQuorum(from, offer);
             }
         });
     }
 
-    private void replaceData(long leader) {
+    private void completeQuorum(long peer, LogOffer response) {
+        if (!leaderless.staysLeaderless(peer)) {
+            return;
+        }
+        if (need.usable()) {
+            continueDamaged();
+        } else if (log != null && response.end().reaches(log.end())) {
+            replaceData("member " + Long.toHexString(peer) + " has no leader, and has all of this member's log");
+        } else if (log != null) {
+            try {
+                leaderless.nextOffer(peer, response, log).ifPresent(next -> links.send(peer, next.encode()));
+            } catch (IOException e) {
+                LOG.warn("cannot send the log to member {}: {}", Long.toHexString(peer), Reason.of(e));
+            }
+        }
+    }
+
+    private void replaceData(String reason) {
         try {
-            DataReplacement.begin(setup.files, setup.disk, need.finding());
-            LOG.warn("member {} has granted the repair; fetching a fresh copy of the data", Long.toHexString(leader));
+            DataReplacement.begin(setup.files, setup.disk, need.finding(), log);
+            LOG.warn("{}; fetching a fresh copy of the data", reason);
             done.complete(null);
         } catch (IOException e) {
             done.completeExceptionally(new UnusableDataDir("cannot begin the repair: " + Reason.of(e), e));

@@ -5,7 +5,9 @@
 /// 3. The stopped member opens only its peer links, and asks for a grant (`RepairWait`).
 /// 4. The leader commits the grant (`RepairArbiter`). The member acknowledges nothing meanwhile, so a quorum without it
 ///    then has every committed entry.
-/// 5. The member sets its files aside and starts as one that has lost its disk. It returns the grant once it counts.
+///    If the others have no leader, a member with an intact WAL hands its log to one of them instead (`LogOffer`).
+/// 5. The member sets its files aside. If its WAL was intact, it keeps voting and acknowledging. Otherwise it starts as
+///    one that has lost its disk. It returns the grant once it has caught up.
 @NullMarked
 package io.muster.member.repair;
 

@@ -108,7 +108,8 @@ public final class V3Data implements AutoCloseable {
     public void check(Optional<Snapshot> snapshot, long lastIndex) {
         long applied = store.appliedIndex();
         if (applied > lastIndex) {
-            throw unusable("ends with entry " + applied + ", but the log ends with entry " + lastIndex);
+            throw unusable("ends with entry " + applied + ", but the log ends with entry " + lastIndex)
+                    .withShortLog();
         }
         if (snapshot.filter(found -> isBehind(found) && !canLoad(found)).isPresent()) {
             throw unusable((applied == 0 ? "is missing or empty" : "ends with entry " + applied)
@@ -295,7 +296,7 @@ public final class V3Data implements AutoCloseable {
         }
     }
 
-    private UnusableDataDir unusable(String fault) {
+    private DamagedData unusable(String fault) {
         return UnusableDataDir.ofV3(path, fault);
     }
 

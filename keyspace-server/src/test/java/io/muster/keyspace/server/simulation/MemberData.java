@@ -8,6 +8,7 @@ import io.muster.member.MemoryV3Disk;
 import io.muster.member.replica.StoredState;
 import io.muster.mvcc.backend.MemoryBackend;
 import io.muster.storage.History;
+import io.muster.storage.LogPosition;
 import io.muster.storage.LogRecord;
 import io.muster.storage.MemberFiles;
 import io.muster.storage.MemberIdentity;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -143,11 +145,23 @@ final class MemberData {
             world.found("member " + id + " sets its files aside while it counts toward a quorum");
         }
         ClusterMembers members = history.log().image().members();
-        if (history.log().image().cluster().repair().member() != id && !history.isRemoved(id)) {
+        boolean granted = history.log().image().cluster().repair().member() == id;
+        LogPosition acknowledged = record.acknowledged();
+        Optional<LogPosition> end = files.formerEnd();
+        if (end.isPresent() && !end.get().reaches(acknowledged)) {
+            world.found("member " + id + " saves " + end.get() + " as its end, but has acknowledged " + acknowledged);
+        }
+        // A grant protects what a member forgets. One that saves its end forgets nothing, and needs only a copy.
+        boolean copied = end.isPresent()
+                && world.members().stream()
+                        .anyMatch(other -> other.id() != id && history.hasReached(other.id(), end.get()));
+        if (!granted && !copied && !history.isRemoved(id)) {
             world.found("member " + id + " sets its files aside without a committed grant in " + history);
         }
         for (SimulatedMember other : world.members()) {
             if (other.id() != id
+                    && granted
+                    && other.data().record.hasGrant()
                     && other.data().files.isLacking()
                     && other.data().record.repairedIn() == history
                     && members.member(other.id()).isPresent()
@@ -158,7 +172,7 @@ final class MemberData {
         disk.clear();
         v3.directory().discard();
         record = new MemberRecord(world, id, Origin.EMPTY);
-        record.repairIn(history);
+        record.repairIn(history, granted, end.isPresent() ? acknowledged : null);
         spoiled = false;
         hasLostSector = false;
         world.histories().all().forEach(each -> each.losesDiskOf(id));

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.simulation;
 
 import io.muster.consensus.LogProbe;
 import io.muster.consensus.Promise;
+import io.muster.storage.LogPosition;
 import io.muster.storage.LogRecord;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +35,8 @@ final class MemberRecord {
     private long acknowledged;
     private @Nullable SimulatedHistory joined;
     private @Nullable SimulatedHistory repairedIn;
+    private boolean granted;
+    private @Nullable LogPosition formerlyAcknowledged;
     private boolean forced;
     private boolean forked;
     private boolean guessed;
@@ -52,8 +55,28 @@ final class MemberRecord {
     }
 
     /// The member has set its data of this history aside, and may take that of no other.
-    void repairIn(SimulatedHistory history) {
+    ///
+    /// @param withGrant whether a committed grant has named the member
+    /// @param promised the last entry that it had acknowledged; null if it has not saved the end of its log
+    void repairIn(SimulatedHistory history, boolean withGrant, @Nullable LogPosition promised) {
         repairedIn = history;
+        granted = withGrant;
+        formerlyAcknowledged = promised;
+    }
+
+    boolean hasGrant() {
+        return granted;
+    }
+
+    /// The last entry that it has acknowledged, also with the log that an unfinished repair has set aside.
+    LogPosition acknowledged() {
+        var last = terms.floorEntry(acknowledged);
+        LogPosition own = last == null ? LogPosition.NONE : new LogPosition(last.getValue(), last.getKey());
+        return formerlyAcknowledged == null || own.reaches(formerlyAcknowledged) ? own : formerlyAcknowledged;
+    }
+
+    private void reaches(long term, long index) {
+        history().reaches(id, new LogPosition(term, index));
     }
 
     /// The history in which the member has set its earlier data aside, if any.
@@ -96,6 +119,7 @@ final class MemberRecord {
             terms.put(index, (long) log.termOf(index));
         }
         entries.tailMap(log.lastIndex(), false).clear();
+        reaches(log.termOf(log.lastIndex()), log.lastIndex());
         if (terms.isEmpty()) {
             joined = null;
         }
@@ -113,6 +137,14 @@ final class MemberRecord {
     void promises(Promise promise, LogProbe log) {
         switch (promise) {
             case Promise.Appended(long lastIndex) -> acknowledged = Math.max(acknowledged, lastIndex);
+            case Promise.Voted(long term)
+            when formerlyAcknowledged != null -> {
+                // It has kept its vote, so Raft only requires that the candidate has what it has acknowledged.
+                if (history() == repairedIn && !history().hasReached(log.vote(), formerlyAcknowledged)) {
+                    world.found("member " + id + " votes in term " + term + " for member " + log.vote()
+                            + ", whose log ends before " + formerlyAcknowledged + ", which it has acknowledged");
+                }
+            }
             case Promise.Voted(long term) -> {
                 // Two members without a log may vote for each other, because they do not make a majority.
                 if (log.lastIndex() < historyWith(log.vote()).missing(id) && world.hasLog(log.vote())) {
@@ -139,6 +171,7 @@ final class MemberRecord {
                 joined = history();
                 joined.log().written(id, entry, terms.getOrDefault(entry.index() - 1, 0L));
                 terms.put(entry.index(), entry.term());
+                reaches(entry.term(), entry.index());
                 entries.put(entry.index(), entry);
             }
             case LogRecord.Truncated cut -> {
@@ -161,6 +194,7 @@ final class MemberRecord {
                         log);
                 terms.clear();
                 terms.put(index, term);
+                reaches(term, index);
                 committed = Math.max(committed, index);
             }
             case LogRecord.Vote newest -> vote = newest;

@@ -48,6 +48,10 @@ final class PlantedRepairBugs {
                         "A member that has set its files aside joins the first history that reaches it.",
                         Mutation.returns("storage.Storage", "isBeingRepaired", 0)),
                 bug(
+                        "forgotten-end",
+                        "A member under repair votes for a candidate that lacks entries of its former log.",
+                        Mutation.returns("consensus.EmptyLog", "reachesFormerEnd", 1)),
+                bug(
                         "kept-grant",
                         "A repaired member does not return its grant.",
                         Mutation.returns("member.repair.RepairRequests", "endRepair", 0)));

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.simulation;
 
 import io.muster.consensus.LogProbe;
+import io.muster.storage.LogPosition;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,7 @@ final class SimulatedHistory {
 
     // By member: the last committed entry when it lost its disk.
     private final Map<Long, Long> missing = new HashMap<>();
+    private final Map<Long, LogPosition> mostCurrent = new HashMap<>();
     private final Set<Long> committedMembers = new HashSet<>();
     private Set<Long> voters;
     private Set<Long> committedVoters;
@@ -135,6 +137,16 @@ final class SimulatedHistory {
     @Nullable
     Long voted(long member, long term, long candidate) {
         return votes.putIfAbsent(List.of(member, term), candidate);
+    }
+
+    /// Notes that a member's log ends here.
+    void reaches(long member, LogPosition end) {
+        mostCurrent.merge(member, end, (before, now) -> before.reaches(now) ? before : now);
+    }
+
+    /// Whether a member's log has ever been at least as current as one that ends there.
+    boolean hasReached(long member, LogPosition position) {
+        return mostCurrent.getOrDefault(member, LogPosition.NONE).reaches(position);
     }
 
     void losesDiskOf(long member) {

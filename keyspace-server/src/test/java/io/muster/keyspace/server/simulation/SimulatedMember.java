@@ -160,7 +160,7 @@ final class SimulatedMember {
         } catch (SimulatedProcess.Ended e) {
             // It was killed before it was ready.
         } catch (DamagedData e) {
-            awaitRepair(started, machine, new RepairNeed(e.finding(), false));
+            awaitRepair(started, machine, RepairNeed.of(e));
         } catch (UnusableDataDir e) {
             refused(started, e);
         }

@@ -1,0 +1,49 @@
+package io.muster.consensus;
+
+import io.microraft.model.message.RaftMessage;
+import io.muster.storage.LogPosition;
+import io.muster.storage.LogRecord;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Takes over the end of the log from a damaged member, which cannot lead and would vote for no shorter log.
+/// The engine appends the entries as if a leader had sent them, and commits none of them.
+///
+/// This keeps every entry that a leader may count on. If this member has acknowledged an entry in the
+/// entry's own term, and that commits it, then every log that is at least as current has the entry too. So
+/// the offered log differs from this one only after it. The term rises to that of the offered log first, so
+/// this member never votes in an earlier one.
+///
+/// For the engine's thread.
+final class OfferedEntries {
+    private final EngineNode node;
+    private final Consumer<RaftMessage> engine;
+
+    OfferedEntries(EngineNode node, Consumer<RaftMessage> engine) {
+        this.node = node;
+        this.engine = engine;
+    }
+
+    /// See [RaftEngine#takeOver].
+    LogPosition takeOver(long from, LogPosition end, LogPosition previous, List<LogRecord.Entry> entries) {
+        if (!entries.isEmpty() && node.leader() == null && !node.end().reaches(end) && continues(previous)) {
+            int term = Math.max(node.term(), Math.toIntExact(end.term()));
+            engine.accept(TransferMessages.probe(new MemberEndpoint(from), term, previous.index(), previous.term())
+                    .setCommitIndex(node.commitIndex())
+                    .setLogEntries(entries.stream().map(TransferMessages::entry).toList())
+                    .build());
+            // The engine has taken the sender for its leader.
+            node.follow(node.term());
+            LogPosition last =
+                    new LogPosition(entries.getLast().term(), entries.getLast().index());
+            if (continues(last)) {
+                return last;
+            }
+        }
+        return new LogPosition(node.termOf(node.commitIndex()), node.commitIndex());
+    }
+
+    private boolean continues(LogPosition position) {
+        return position.index() >= node.commitIndex() && node.termOf(position.index()) == position.term();
+    }
+}
