@@ -21,6 +21,17 @@ final class DamageMoves {
             moves.add(Move.of(1_500L * size, Kind.ADD, 1));
         }
         add(moves, random, member, at + growth, until + growth);
+        if (members >= 3 && random.nextBoolean()) {
+            // Another member, or the leader, is lost at some point of the repair.
+            int lost = random.nextBoolean() ? 0 : 1 + (member + 1) % members;
+            long death = until + random.nextInt(6_000);
+            moves.add(Move.of(death, Kind.KILL, lost));
+            long check = death + random.nextInt(8_000);
+            moves.add(Move.of(check, Kind.EXPECT_WRITE));
+            for (int id = 1; id <= members; id++) {
+                moves.add(Move.of(check + 1, Kind.START, id));
+            }
+        }
         if (members >= 5 && random.nextBoolean()) {
             add(moves, random, 1 + member % members, at, until);
         }

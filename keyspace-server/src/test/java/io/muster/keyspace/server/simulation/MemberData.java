@@ -38,6 +38,7 @@ final class MemberData {
     private MemberRecord record;
     private boolean restoring;
     private boolean spoiled;
+    private boolean logSpoiled;
     private boolean hasLostSector;
 
     /// @param log that of the running process; null when there is none
@@ -113,6 +114,7 @@ final class MemberData {
     /// Damages what is on the disk.
     void spoil(Move damage, RandomGenerator random) {
         spoiled = true;
+        logSpoiled |= damage.kind() != Move.Kind.ROT_V3;
         switch (damage.kind()) {
             case ROT_END -> disk.rotLastBatch(random);
             case LOSE_SECTOR -> {
@@ -174,12 +176,18 @@ final class MemberData {
         record = new MemberRecord(world, id, Origin.EMPTY);
         record.repairIn(history, granted, end.isPresent() ? acknowledged : null);
         spoiled = false;
+        logSpoiled = false;
         hasLostSector = false;
         world.histories().all().forEach(each -> each.losesDiskOf(id));
     }
 
     boolean isBeingRepaired() {
         return files.isLacking() && record.repairedIn() != null;
+    }
+
+    /// Whether its WAL or a snapshot may be damaged.
+    boolean isLogSpoiled() {
+        return logSpoiled;
     }
 
     boolean isSpoiled() {

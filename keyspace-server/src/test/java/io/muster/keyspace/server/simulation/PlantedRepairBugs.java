@@ -2,6 +2,9 @@ package io.muster.keyspace.server.simulation;
 
 import static io.muster.keyspace.server.simulation.PlantedBug.bug;
 
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
+import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 
 /// The planted bugs in the detection and the repair of damage.
@@ -50,7 +53,18 @@ final class PlantedRepairBugs {
                 bug(
                         "forgotten-end",
                         "A member under repair votes for a candidate that lacks entries of its former log.",
-                        Mutation.returns("consensus.EmptyLog", "reachesFormerEnd", 1)),
+                        Mutation.callBecomes("consensus.EmptyLog", "reachesFormerEnd", "reaches", code -> code.pop()
+                                .pop()
+                                .iconst_1())),
+                bug(
+                        "silent-repair",
+                        "A member under repair acknowledges only what is committed without it.",
+                        Mutation.body("consensus.EmptyLog", "completesQuorum", code -> code.aload(0)
+                                .invokevirtual(
+                                        ClassDesc.of("io.muster.consensus.EmptyLog"),
+                                        "counts",
+                                        MethodTypeDesc.of(ConstantDescs.CD_boolean))
+                                .ireturn())),
                 bug(
                         "kept-grant",
                         "A repaired member does not return its grant.",

@@ -2,11 +2,13 @@ package io.muster.keyspace.server.simulation;
 
 import io.muster.consensus.LogProbe;
 import io.muster.member.MemberProbe;
+import io.muster.storage.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// A quorum of intact voters that are all connected to each other. It follows from the injected faults and from what
 /// the members have written. What a member claims about itself can add it to a quorum, but never excuses it.
@@ -31,7 +33,7 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
 
     private static Optional<WorkingQuorum> of(World world, SimulatedHistory history) {
         List<SimulatedMember> intact = world.members().stream()
-                .filter(member -> isIntact(member, history))
+                .filter(member -> isIntact(member, history) || onlyFollows(member, history))
                 // On a narrow link, time depends on the queued bytes and not on round trips. `NarrowLinks` checks that.
                 .filter(member -> !world.network().isThrottled(member.id()))
                 .toList();
@@ -41,7 +43,8 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
             List<SimulatedMember> members = select(intact, subset);
             if (members.size() > largest.size()
                     && groups.stream().allMatch(voters -> isQuorum(members, voters))
-                    && areConnected(world, members)) {
+                    && areConnected(world, members)
+                    && hasCandidate(members, history, groups)) {
                 largest = members;
             }
         }
@@ -50,18 +53,54 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
 
     private static boolean isIntact(SimulatedMember member, SimulatedHistory history) {
         MemberData data = member.data();
-        return member.isRunning()
-                && member.history() == history
-                && !member.isStalled(STALL_NANOS)
-                && !data.isSpoiled()
-                // A removed member may stop at any time, and one below the cluster version must.
-                && !history.isRemoved(member.id())
-                && member.runsVersion(history.log().image().cluster().version())
-                // Without the first batch, it cannot tell its log from that of a second bootstrap.
-                && data.record().hasLog()
+        return works(member, history) && !data.isSpoiled() && hasLog(member);
+    }
+
+    private static boolean hasLog(SimulatedMember member) {
+        MemberData data = member.data();
+        // Without the first batch, it cannot tell its log from that of a second bootstrap.
+        return data.record().hasLog()
                 && !data.record().missedFirstBatch()
                 // After a start without a log, it may have forgotten votes until the others commit a write for it.
                 && (!data.files().isLacking() || member.wasReadmitted());
+    }
+
+    // It cannot lead for long, but votes and acknowledges: its v3 store is damaged, it is under repair and has saved
+    // the
+    // end of its intact WAL, or the operator has stated that it is new.
+    private static boolean onlyFollows(SimulatedMember member, SimulatedHistory history) {
+        return works(member, history)
+                && (hasLog(member) || member.data().files().formerEnd().isPresent());
+    }
+
+    // The entries that such a member has acknowledged may otherwise be only on members that are down.
+    private static boolean hasCandidate(
+            List<SimulatedMember> members, SimulatedHistory history, List<Set<Long>> groups) {
+        List<LogPosition> promised = members.stream()
+                .filter(member -> !isIntact(member, history))
+                .flatMap(member -> Stream.concat(Stream.of(end(member)), member.data().files().formerEnd().stream()))
+                .toList();
+        return promised.isEmpty()
+                || members.stream()
+                        .filter(member -> isIntact(member, history))
+                        .filter(member -> groups.stream().allMatch(voters -> voters.contains(member.id())))
+                        .anyMatch(member -> promised.stream().allMatch(end(member)::reaches));
+    }
+
+    private static LogPosition end(SimulatedMember member) {
+        LogProbe log = MemberProbe.logOf(member.member());
+        return new LogPosition(log.termOf(log.lastIndex()), log.lastIndex());
+    }
+
+    private static boolean works(SimulatedMember member, SimulatedHistory history) {
+        MemberData data = member.data();
+        return member.isRunning()
+                && member.history() == history
+                && !member.isStalled(STALL_NANOS)
+                && !data.isLogSpoiled()
+                // A removed member may stop at any time, and one below the cluster version must.
+                && !history.isRemoved(member.id())
+                && member.runsVersion(history.log().image().cluster().version());
     }
 
     // An uncommitted change of the voters may take effect or not, so the quorum must hold in both cases.
