@@ -17,6 +17,8 @@ final class ScheduleGenerator {
     private static final int NARROW_SEEDS = 23;
     // One of so many schedules has machines that come and go.
     private static final int HEALING_SEEDS = 7;
+    // One of so many schedules has a long lag.
+    private static final int LAG_SEEDS = 19;
     private static final int KEYS = 6;
     private static final int[] SIZES = {3, 4, 5, 3, 4, 5, 3, 5, 2, 1};
 
@@ -65,6 +67,8 @@ final class ScheduleGenerator {
         } else if (Math.floorMod(seed, HEALING_SEEDS) == 0 && founders >= 3) {
             generator.heal();
             generator.expectWrites();
+        } else if (Math.floorMod(seed, LAG_SEEDS) == 0 && founders >= 3) {
+            generator.lag();
         } else {
             generator.fill();
             generator.expectWrites();
@@ -82,6 +86,16 @@ final class ScheduleGenerator {
             moves.add(Move.of(at + logUniform(1, 1_000) - 1, Kind.EXPECT_WRITE));
         }
         moves.add(Move.of(moves.stream().mapToLong(Move::millis).max().orElseThrow(), Kind.EXPECT_WRITE));
+    }
+
+    private void lag() {
+        moves.addAll(LagMoves.generate(random, members));
+        for (int i = random.nextInt(50); i > 0; i--) {
+            moves.add(operation(500 + random.nextInt(LagMoves.MILLIS)));
+        }
+        if (random.nextInt(3) == 0) {
+            fault(FAULTS.get(random.nextInt(FAULTS.size())), moment(LagMoves.MILLIS));
+        }
     }
 
     private void heal() {
