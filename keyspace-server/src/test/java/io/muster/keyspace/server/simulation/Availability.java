@@ -24,7 +24,7 @@ final class Availability {
     private static final int TIMEOUTS_PER_ELECTION = 2;
     // As in `DiskTrial`: a slow leader must first notice that it is slow.
     private static final int TIMEOUTS_FOR_SLOW_DISK = 3;
-    private static final int ENTRIES_PER_ROUND_TRIP = 128;
+    private static final int ENTRIES_PER_ROUND_TRIP = 1_000;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);

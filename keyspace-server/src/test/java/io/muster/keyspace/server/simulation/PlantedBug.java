@@ -181,6 +181,7 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
 
     static final List<PlantedBug> ALL = Stream.of(
                     CORE,
+                    PlantedLagBugs.all(),
                     PlantedV3Bugs.all(),
                     PlantedSlowDiskBugs.all(),
                     PlantedRepairBugs.all(),
