@@ -52,7 +52,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} is rejecting writes because its disk or memory is full"
-          action: "Check its /health endpoint for the cause, then free disk space or delete keys."
+          action: "Check its /health endpoint for the cause, then free disk space, delete keys or increase its heap."
       - alert: DiskNearlyFull
         expr: muster_disk_free_bytes < 2e9
         for: 5m

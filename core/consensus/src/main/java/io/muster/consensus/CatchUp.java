@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A leader's service for the followers that need entries which the engine has dropped from the heap. Each gets a
-/// [CatchUpStream], and goes back to the engine when it is close to the end of the log. For the engine's thread.
+/// [CatchUpStream], and goes back to the engine when it is close to the end of the log. So does a follower without
+/// memory for entries, see [FollowerRoom]. For the engine's thread.
 final class CatchUp {
     // Far from the engine's own request numbers, so that a response matches only one kind of request.
     private static final long FIRST_NUMBER = 1L << 62;
@@ -37,13 +38,14 @@ final class CatchUp {
         long query;
         if (message instanceof InstallSnapshotRequest request) {
             query = request.getQuerySequenceNumber();
-            if (streamTo(to) == null) {
-                streams.put(to, new CatchUpStream(context, to, () -> ++number));
-            }
-        } else if (message instanceof AppendEntriesRequest request && streamTo(to) != null) {
+        } else if (message instanceof AppendEntriesRequest request
+                && (streamTo(to) != null || !takesEntries(to, Math.max(0, node.matchIndex(new MemberEndpoint(to)))))) {
             query = request.getQuerySequenceNumber();
         } else {
             return message;
+        }
+        if (streamTo(to) == null) {
+            streams.put(to, new CatchUpStream(context, to, () -> ++number));
         }
         return TransferMessages.heartbeat(node, query, ++number);
     }
@@ -60,7 +62,7 @@ final class CatchUp {
                 message instanceof CommitHint hint ? Math.min(hint.committed(), node.lastIndex()) : 0);
         if (message instanceof InstallSnapshotResponse wanted) {
             stream.wants(wanted);
-        } else if (isClose(position)) {
+        } else if (isClose(position) && takesEntries(MemberEndpoint.idOf(follower), position)) {
             streams.remove(MemberEndpoint.idOf(follower));
             stream.finish();
             node.resumeAfter(follower, position);
@@ -87,6 +89,10 @@ final class CatchUp {
                 stream.close();
             }
         }
+    }
+
+    private boolean takesEntries(long follower, long position) {
+        return context.replica().roomOf(follower, position).takesEntries();
     }
 
     private @Nullable CatchUpStream streamTo(long follower) {

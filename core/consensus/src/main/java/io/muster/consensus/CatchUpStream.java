@@ -45,6 +45,7 @@ final class CatchUpStream {
             EngineNode node,
             EngineStore store,
             Storage storage,
+            Replica replica,
             SnapshotSchedule schedule,
             Checkpoints checkpoints,
             LongPredicate takesFiles,
@@ -125,6 +126,7 @@ final class CatchUpStream {
         OutgoingSnapshot outgoing = snapshot;
         int part = response.getRequestedSnapshotChunkIndex();
         if (outgoing == null
+                || !room().takesSnapshot()
                 || outgoing.isDropped()
                 || !isFree(response.getFlowControlSequenceNumber())
                 || response.getSnapshotIndex() != outgoing.meta().index()
@@ -174,8 +176,12 @@ final class CatchUpStream {
         if (snapshot != null && snapshot.isDropped() && position < pinnedAfter) {
             unpin();
         }
+        FollowerRoom room = room();
+        if (!(position < pinnedAfter ? room.takesSnapshot() : room.takesEntries())) {
+            unpin();
+        }
         if (pin == null) {
-            choose();
+            choose(room);
         }
         Storage.Pin held = pin;
         if (held != null && position >= pinnedAfter) {
@@ -189,16 +195,20 @@ final class CatchUpStream {
     }
 
     // Pins the log or a snapshot, or asks for a new snapshot and pins nothing.
-    private void choose() {
+    private void choose(FollowerRoom room) {
         Snapshot file = storage.snapshots().newest().orElse(null);
         if (file != null) {
             snapshotEnd = new Place(file.meta().index(), file.meta().term());
         }
-        if (canReadLog() && (file == null || isLogCheaper(file))) {
+        if (room.takesEntries() && canReadLog() && (file == null || !room.takesSnapshot() || isLogCheaper(file))) {
             pin = storage.pin(position);
             pinnedAfter = position;
             LOG.info("sending the log from disk to={} afterIndex={}", Long.toHexString(follower), position);
-        } else if (file != null && isSuitable(file)) {
+        } else if (!room.takesSnapshot()) {
+            renewalAskedAt = NEVER;
+        } else if (file != null
+                && isSuitable(file)
+                && (room == FollowerRoom.AMPLE || file.meta().index() >= renewalAskedAt)) {
             pin = storage.pin(file.meta().index());
             snapshot = new OutgoingSnapshot(storage.snapshots(), file, checkpointOf(file), partBytes);
             pinnedAfter = file.meta().index();
@@ -213,6 +223,10 @@ final class CatchUpStream {
             renewalAskedAt = Math.min(renewalAskedAt, node.lastApplied());
             context.schedule.renew(takesFiles());
         }
+    }
+
+    private FollowerRoom room() {
+        return context.replica.roomOf(follower, position);
     }
 
     private boolean canReadLog() {

@@ -100,6 +100,11 @@ public final class FrameKind {
     /// Response. Contains the number, and for each peer its ID (8 bytes) and version (4 bytes).
     public static final byte SEEN_VERSIONS_ARE = 61;
 
+    /// Report that the sender is short of memory, in place of [#SHORT_OF_SPACE]. Contains the size of the v2
+    /// keys that it can load, and the end of its log if it takes no more entries, else -1. Empty once it has
+    /// room again. Needs cluster version 5.
+    public static final byte MEMORY_REPORT = 62;
+
     private FrameKind() {}
 
     /// Whether frames of this kind may overtake all others. They are small, and their order does not matter.

@@ -69,6 +69,18 @@ public interface Replica {
         return Duration.ZERO;
     }
 
+    /// Whether this follower has no memory for more entries.
+    default boolean isFull() {
+        return false;
+    }
+
+    /// What another member has memory for.
+    ///
+    /// @param position the last index at which its log is known to match this member's
+    default FollowerRoom roomOf(long follower, long position) {
+        return FollowerRoom.AMPLE;
+    }
+
     /// Loads the part of a received snapshot that is kept on disk, before [#load] gets the rest.
     ///
     /// @param then called afterwards, on any thread

@@ -76,6 +76,7 @@ final class StateTransfer implements AutoCloseable {
                 node,
                 store,
                 storage,
+                replica,
                 schedule,
                 checkpoints,
                 takesFiles,
@@ -166,7 +167,8 @@ final class StateTransfer implements AutoCloseable {
     }
 
     private boolean takesEntriesOf(AppendEntriesRequest request) {
-        return !receiver.isInstalling() && (request.getLogEntries().isEmpty() || !replica.isBacklogged());
+        return !receiver.isInstalling()
+                && (request.getLogEntries().isEmpty() || !(replica.isBacklogged() || replica.isFull()));
     }
 
     private void saved() {

@@ -4,7 +4,7 @@ import io.muster.consensus.FrameKind;
 import io.muster.consensus.RaftEngine;
 import io.muster.member.apply.V3Replica;
 import io.muster.member.health.DiskSpaceWatch;
-import io.muster.member.health.MemoryWatch;
+import io.muster.member.health.MemoryQuorum;
 import io.muster.member.membership.LearnerSync;
 import io.muster.member.membership.RollCall;
 import io.muster.member.membership.SeenVersions;
@@ -23,7 +23,7 @@ record MemberFrames(
         ReplicatedKeyspace keyspace,
         DataChecks checks,
         DiskSpaceWatch space,
-        MemoryWatch memory,
+        MemoryQuorum memory,
         LearnerSync learners,
         RollCall rollCall,
         SeenVersions seenVersions,
@@ -45,6 +45,7 @@ record MemberFrames(
                             .address()
                             .isEmpty());
                 case FrameKind.SHORT_OF_SPACE -> receiveShortage(from, frame);
+                case FrameKind.MEMORY_REPORT -> memory.received(from, frame);
                 case FrameKind.CHECKSUM -> checks.received(from, frame);
                 case FrameKind.LEARNER_SYNC -> learners.asked(from, frame.getLong(), frame.getLong());
                 case FrameKind.LEARNER_SYNC_IS -> learners.answered(frame.getLong(), frame.get() == 1);
@@ -68,7 +69,7 @@ record MemberFrames(
 
     private void receiveShortage(long from, ByteBuffer frame) {
         if (frame.hasRemaining() && frame.get() == FrameKind.OF_MEMORY) {
-            memory.received(from);
+            memory.receivedUnprotected(from);
         } else {
             space.received(from);
         }

@@ -19,6 +19,7 @@ import io.muster.member.health.DiskMeters;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.DiskSpaceWatch;
 import io.muster.member.health.Heap;
+import io.muster.member.health.MemoryQuorum;
 import io.muster.member.health.MemoryWatch;
 import io.muster.member.history.HistoryGate;
 import io.muster.member.history.HistoryWatch;
@@ -71,7 +72,8 @@ final class MemberParts {
     final RaftEngine engine;
     final ClientKeyspace clients;
     private final DiskSpaceWatch space;
-    private final MemoryWatch memory;
+    private final MemoryWatch heap;
+    private final MemoryQuorum memory;
     final DataChecks checks;
     private final MemberPublisher publisher;
     private final ClockSetter clockSetter;
@@ -115,14 +117,13 @@ final class MemberParts {
         this.clients = new ClientKeyspace(keyspace, store::access, () -> !engine.counts());
         this.space = new DiskSpaceWatch(
                 self, storage, settings.data().minFreeBytes(), engine::group, links, scheduler, this::afterLookAtSpace);
-        this.memory = new MemoryWatch(
-                self,
+        this.heap = new MemoryWatch(
                 new Heap.Announced(machine.heap(), engine.pauses()::run),
                 () -> store.index() + state.v3Mark().index(),
-                () -> engine.group().members(),
-                links,
                 scheduler,
-                engine::relieveMemory);
+                this::afterLookAtHeap);
+        this.memory = new MemoryQuorum(
+                new MemoryQuorum.Setup(self, store, keyspace::isEmptied, engine, links, election, scheduler), heap);
         keyspace.servedBy(engine, space, memory);
         this.history = new OwnHistory(storage, store, engine);
         this.histories = new HistoryWatch(history, engine, links, store, keyspace, scheduler);
@@ -143,7 +144,7 @@ final class MemberParts {
                 new CompletableFuture<>(),
                 meters));
         this.versionGuard = new VersionGuard(this.settings.maxClusterVersion(), store, storage, engine);
-        state.connect(history, v3, versionGuard);
+        state.connect(history, v3, versionGuard, memory);
         this.checks = new DataChecks(
                 this.settings.checks(),
                 store,
@@ -163,7 +164,7 @@ final class MemberParts {
                 "etcd_server_is_learner", "1 while this member is a learner.", () -> isLearner() ? 1 : 0, meters);
         new DiskMeters(this::disk).bindTo(meters);
         this.lateHeartbeats = new LateHeartbeats(this.settings.heartbeat(), TICK, meters);
-        memory.bindTo(meters);
+        heap.bindTo(meters);
         checks.bindTo(meters);
         this.publisher = new MemberPublisher(
                 membership.clusterId(), membership.self(), store, keyspace, engine, state::snapshotsLoaded);
@@ -253,7 +254,7 @@ final class MemberParts {
         engine.execute(v3::started);
         engine.repeat(this::tick, TICK);
         space.start();
-        memory.start();
+        heap.start();
         repairs.start();
         checks.start(election.multipliedBy(3));
     }
@@ -287,7 +288,7 @@ final class MemberParts {
             handOver();
         }
         space.close();
-        memory.close();
+        heap.close();
         checks.close();
         repairs.close();
         // First, so that the engine does not wait for a copy of the v3 store.
@@ -330,7 +331,7 @@ final class MemberParts {
 
     private void handOver() {
         Duration limit = settings.election().plus(settings.election());
-        if (!scheduler.await(engine.handOver(member -> !space.isShort(member)), limit)) {
+        if (!scheduler.await(engine.handOver(this::mayLead), limit)) {
             LOG.info("leadership was not handed over in time");
         }
     }
@@ -339,8 +340,16 @@ final class MemberParts {
     private void afterLookAtSpace() {
         engine.retrySnapshot();
         if (space.isShort() && leads()) {
-            var _ = engine.handOver(member -> !space.isShort(member));
+            var _ = engine.handOver(this::mayLead);
         }
+    }
+
+    private void afterLookAtHeap() {
+        memory.afterLook(this::mayLead);
+    }
+
+    private boolean mayLead(long member) {
+        return !space.isShort(member) && !memory.isUnfitToLead(member);
     }
 
     private void tick() {
@@ -361,7 +370,7 @@ final class MemberParts {
         expiry.tick();
         members.tick();
         checks.tick();
-        engine.handOverIfSlow(member -> !space.isShort(member));
+        engine.handOverIfSlow(this::mayLead);
         repairs.tick();
     }
 }

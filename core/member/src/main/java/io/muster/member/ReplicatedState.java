@@ -4,6 +4,7 @@ import io.muster.common.os.HeapShare;
 import io.muster.consensus.CheckpointInfo;
 import io.muster.consensus.CheckpointSink;
 import io.muster.consensus.CheckpointSource;
+import io.muster.consensus.FollowerRoom;
 import io.muster.consensus.Operation;
 import io.muster.consensus.Replica;
 import io.muster.keyspace.Command;
@@ -16,6 +17,7 @@ import io.muster.keyspace.wire.StoreDigest;
 import io.muster.keyspace.wire.V3Mark;
 import io.muster.member.apply.V3Replica;
 import io.muster.member.health.DigestLog;
+import io.muster.member.health.MemoryQuorum;
 import io.muster.member.history.OwnHistory;
 import io.muster.member.membership.VersionGuard;
 import io.muster.member.replica.AppliedState;
@@ -53,6 +55,7 @@ final class ReplicatedState implements Replica {
     private @Nullable OwnHistory history;
     private @Nullable V3Replica v3;
     private @Nullable VersionGuard versions;
+    private @Nullable MemoryQuorum memory;
     private @Nullable StoreImage known;
     private long savedWeight;
     private long snapshotsLoaded;
@@ -70,10 +73,11 @@ final class ReplicatedState implements Replica {
     }
 
     /// Shows each batch to the history before it is applied, and passes its v3 commands on.
-    void connect(OwnHistory own, V3Replica v3Replica, VersionGuard guard) {
+    void connect(OwnHistory own, V3Replica v3Replica, VersionGuard guard, MemoryQuorum memoryQuorum) {
         history = own;
         v3 = v3Replica;
         versions = guard;
+        memory = memoryQuorum;
     }
 
     /// Makes the next call of [#load] use this state, which is that of the snapshot, instead of reading it.
@@ -123,6 +127,16 @@ final class ReplicatedState implements Replica {
     @Override
     public boolean isBacklogged() {
         return v3 != null && v3.isBacklogged();
+    }
+
+    @Override
+    public boolean isFull() {
+        return memory != null && memory.hasStopped();
+    }
+
+    @Override
+    public FollowerRoom roomOf(long follower, long position) {
+        return memory == null ? FollowerRoom.AMPLE : memory.roomOf(follower, position);
     }
 
     @Override

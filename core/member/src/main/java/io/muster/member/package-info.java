@@ -11,9 +11,9 @@
 /// - **Time** is that of the log. `LogClock` finds out when it and this machine's clock differ, and
 ///   `ClockSetter` sets it. `ExpiryTimer` proposes an `Expire` when a key is due, so no member consults a
 ///   clock of its own.
-/// - **Disk and memory** that run short stop writes everywhere, never a member (`DiskSpaceWatch`,
-///   `MemoryWatch`). Everything that is kept beside the keys is bounded: the watch history by its text, the
-///   log by a share of the heap, request bodies and batches by limits.
+/// - **Disk and memory** that run short stop a member's writes, and all writes if no quorum has room
+///   (`DiskSpaceWatch`, `MemoryQuorum`). Everything that is kept beside the keys is bounded: the watch
+///   history by its text, the log by a share of the heap, request bodies and batches by limits.
 /// - **Divergence**: members compare digests of their stores at the same entry. One that a quorum contradicts
 ///   halts and marks its data directory (`DivergenceCheck`). `MemoryScan` checks the keys against the digests.
 @NullMarked

@@ -8,6 +8,7 @@ import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.store.Store;
 import io.muster.member.health.DiskSpaceWatch;
 import io.muster.member.health.Heap;
+import io.muster.member.health.MemoryQuorum;
 import io.muster.member.health.MemoryWatch;
 import io.muster.member.replica.LogClock;
 import io.muster.member.replica.ReplicatedKeyspace;
@@ -19,12 +20,12 @@ import java.time.InstantSource;
 /// The keyspace that an engine moves, as member 1, without the rest of a member.
 public final class EngineKeyspace implements AutoCloseable {
     private final Outbox outbox;
+    private final Store store = new Store(1000);
     private final ReplicatedKeyspace keyspace;
     private final ReplicatedState state;
 
     public EngineKeyspace(Outbox outbox, Duration patience) {
         this.outbox = outbox;
-        Store store = new Store(1000);
         LogClock clock = new LogClock(InstantSource.system(), System::nanoTime);
         this.keyspace = new ReplicatedKeyspace(
                 1, store, clock, outbox, patience.toNanos(), patience.toNanos(), Scheduler.SYSTEM);
@@ -47,8 +48,9 @@ public final class EngineKeyspace implements AutoCloseable {
     /// Has commands and reads served by that engine, which has space and memory for all of them.
     public void servedBy(RaftEngine engine, Storage storage) {
         DiskSpaceWatch space = new DiskSpaceWatch(1, storage, 0, engine::group, outbox, Scheduler.SYSTEM, () -> {});
-        MemoryWatch memory = new MemoryWatch(
-                1, Heap.ofProcess(), () -> 0, () -> engine.group().members(), outbox, Scheduler.SYSTEM, () -> {});
+        var memory = new MemoryQuorum(
+                new MemoryQuorum.Setup(1, store, () -> false, engine, outbox, Duration.ofSeconds(1), Scheduler.SYSTEM),
+                new MemoryWatch(Heap.ofProcess(), () -> 0, Scheduler.SYSTEM, () -> {}));
         keyspace.servedBy(engine, space, memory);
     }
 

@@ -27,6 +27,11 @@ public final class MemberProbe {
         return member.parts().keyspace;
     }
 
+    /// Roughly the bytes of the member's v2 keys.
+    public static long weightOf(Member member) {
+        return member.parts().store.root().weight();
+    }
+
     /// Changes the members without that wait.
     public static CompletableFuture<CommandOutcome> change(Member member, MemberChange change) {
         return member.parts().members.propose(change);

@@ -52,10 +52,10 @@ class NoMemoryTest {
         }
     }
 
-    /// Each member holds all keys: what one cannot hold, none may take.
+    /// Members of earlier releases cannot stop following, so what one cannot hold, none may take.
     @Test
-    void allMembersRefuseWhatOneHasNoMemoryFor() {
-        try (TestCluster cluster = TestCluster.startStable(root, 3)) {
+    void allMembersRefuseWhatOneHasNoMemoryForAtClusterVersion4() {
+        try (TestCluster cluster = TestCluster.startStableAt(4, root, 3, 10_000)) {
             long leader = cluster.awaitLeader();
             long shortOne = leader % 3 + 1;
             cluster.set(leader, "/a", "1");

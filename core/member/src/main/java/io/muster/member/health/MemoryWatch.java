@@ -3,8 +3,6 @@ package io.muster.member.health;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.muster.consensus.FrameKind;
-import io.muster.consensus.Outbox;
 import io.muster.host.loop.EventLoop;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
@@ -13,21 +11,16 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.member.queue.WriteQueue;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The watch over the heap, so that no write ends a member for lack of memory.
 ///
-/// Each member holds all keys. So when one member is short of memory, all members reject writes that add
-/// data. Deletes, expiry, reads and watches continue, and writes resume when there is room. Only the memory
-/// in use after a collection counts, so a full heap triggers a collection.
+/// While memory is short, the member rejects writes that add data; [MemoryQuorum] decides what the others do.
+/// Only the memory in use after a collection counts, so a full heap triggers a collection.
 ///
 /// Large values survive the collections of young objects. A heap full of them would grow to its maximum,
 /// and all clients wait while the system finds memory for each growth. So a collection also runs when large
@@ -35,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// doubled, so that memory use follows the data and not the machine's size.
 public final class MemoryWatch implements MeterBinder, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryWatch.class);
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    static final Duration PAUSE = Duration.ofMillis(200);
     private static final int FULL_PERCENT = 80;
     private static final int ROOMY_PERCENT = 75;
 
@@ -60,46 +53,28 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
     // Clients write at most this part of the heap between two looks.
     private static final int UNSEEN_PART = 32;
 
-    // Members report at each look. A few reports may be lost.
-    private static final long REPORT_NANOS = 10 * PAUSE.toNanos();
-
-    private final long self;
     private final Heap heap;
     private final LongSupplier changes;
-    private final Supplier<Set<Long>> members;
-    private final Outbox outbox;
-    private final Runnable onShort;
-    private final Map<Long, Long> reports = new ConcurrentHashMap<>();
+    private final Runnable onLook;
     private final AtomicLong unseen = new AtomicLong();
+    private final AtomicLong appliedUnseen = new AtomicLong();
     private final AtomicLong largeSince = new AtomicLong();
     private final long unseenMax;
     private final Scheduler scheduler;
     private final EventLoop loop;
-    private volatile @Nullable Failure refusal;
-    private boolean isShort;
+    private volatile @Nullable Failure shortage;
     private long collectedNanos;
     private long collectingNanos;
     private long changesCollected;
 
     /// @param changes a counter that increases whenever data may have been removed
-    /// @param members all members, including this one
-    /// @param onShort called at each look while memory is short
-    public MemoryWatch(
-            long self,
-            Heap heap,
-            LongSupplier changes,
-            Supplier<Set<Long>> members,
-            Outbox outbox,
-            Scheduler scheduler,
-            Runnable onShort) {
+    /// @param onLook called after each regular look, on the watch's thread
+    public MemoryWatch(Heap heap, LongSupplier changes, Scheduler scheduler, Runnable onLook) {
         this.scheduler = scheduler;
         this.collectedNanos = scheduler.nanoTime();
-        this.self = self;
         this.heap = heap;
         this.changes = changes;
-        this.members = members;
-        this.outbox = outbox;
-        this.onShort = onShort;
+        this.onLook = onLook;
         this.unseenMax = heap.mostBytes() / UNSEEN_PART;
         this.loop = scheduler.newLoop("memory-watch", fault -> LOG.error("the watch over memory ended", fault));
     }
@@ -110,33 +85,39 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
         loop.repeat(this::tick, PAUSE);
     }
 
-    /// The response to a client's write while memory is short; null when there is enough, or when the write
-    /// adds nothing.
-    public @Nullable Failure refusal(Command command) {
+    /// Counts the bytes of a client's write.
+    ///
+    /// @return whether it adds data
+    boolean count(Command command) {
         if (!adds(command)) {
-            return null;
+            return false;
         }
         if (unseen.addAndGet(WriteQueue.sizeOf(command)) > unseenMax) {
             look();
         }
-        return refusal;
+        return true;
     }
 
-    /// The reason why writes that add data are rejected; null when they are accepted.
-    public @Nullable Failure refusal() {
-        return refusal;
+    /// The response to writes that add data while this member is short of memory; otherwise null.
+    @Nullable
+    Failure shortage() {
+        return shortage;
+    }
+
+    long mostBytes() {
+        return heap.mostBytes();
     }
 
     /// Counts the bytes of an applied log entry.
-    public void applied(int bytes) {
+    void applied(int bytes) {
         if (bytes >= LARGE_VALUE_BYTES) {
             largeSince.addAndGet(bytes);
         }
-    }
-
-    /// Records the report of another member that it is short of memory.
-    public void received(long from) {
-        reports.put(from, scheduler.nanoTime());
+        // Members with larger heaps accept more between two regular looks than this one has room for.
+        long before = appliedUnseen.getAndAdd(bytes);
+        if (before <= unseenMax && before + bytes > unseenMax) {
+            loop.execute(this::tick);
+        }
     }
 
     @Override
@@ -158,40 +139,27 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
     }
 
     private void tick() {
+        appliedUnseen.set(0);
         look();
-        if (isShort()) {
-            members.get().forEach(this::tell);
-            onShort.run();
-        }
-    }
-
-    private synchronized boolean isShort() {
-        return isShort;
+        onLook.run();
     }
 
     private synchronized void look() {
         unseen.set(0);
+        boolean wasShort = shortage != null;
         long most = heap.mostBytes();
-        long full = most / 100 * (isShort ? ROOMY_PERCENT : FULL_PERCENT);
+        long full = most / 100 * (wasShort ? ROOMY_PERCENT : FULL_PERCENT);
         long used = heap.usedBytes();
         if (used < full) {
-            isShort = false;
+            shortage = null;
             if (isFullOfLargeValues(used) || hasDoubled(used)) {
                 collect();
             }
         } else {
-            if (isShort ? mayHaveRoomAgain() : isToBeFoundOut(used * 100 / most)) {
+            if (wasShort ? mayHaveRoomAgain() : isToBeFoundOut(used * 100 / most)) {
                 collect();
             }
-            isShort = heap.liveBytes() >= full;
-        }
-        Failure before = refusal;
-        refusal = isShort ? here(most) : elsewhere();
-        Failure now = refusal;
-        if (before == null && now != null) {
-            LOG.warn("writes that add data are rejected reason=\"{}\"", now.cause());
-        } else if (before != null && now == null) {
-            LOG.info("writes are accepted again usedBytes={} maxBytes={}", heap.usedBytes(), most);
+            shortage = heap.liveBytes() >= full ? here(most) : null;
         }
     }
 
@@ -234,30 +202,8 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
                 .formatted(heap.liveBytes() >> 20, most >> 20));
     }
 
-    private @Nullable Failure elsewhere() {
-        long now = scheduler.nanoTime();
-        reports.values().removeIf(when -> now - when > REPORT_NANOS);
-        return reports.keySet().stream()
-                .filter(members.get()::contains)
-                .findFirst()
-                .map(member -> refusal(
-                        "no memory left on member %x; delete keys, or give it a larger heap (-Xmx)".formatted(member)))
-                .orElse(null);
-    }
-
-    private static Failure refusal(String reason) {
+    static Failure refusal(String reason) {
         return new Failure(ErrorCode.RAFT_INTERNAL, "etcdserver: " + reason + ", and writes go on", 0);
-    }
-
-    private void tell(long member) {
-        if (member != self) {
-            outbox.send(
-                    member,
-                    Outbox.newFrame(2)
-                            .put(FrameKind.SHORT_OF_SPACE)
-                            .put(FrameKind.OF_MEMORY)
-                            .flip());
-        }
     }
 
     private static boolean adds(Command command) {

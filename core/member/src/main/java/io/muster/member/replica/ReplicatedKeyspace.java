@@ -20,7 +20,7 @@ import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.Survey;
 import io.muster.keyspace.wire.EntryCodec;
 import io.muster.member.health.DiskSpaceWatch;
-import io.muster.member.health.MemoryWatch;
+import io.muster.member.health.MemoryQuorum;
 import io.muster.member.queue.RaftFailures;
 import io.muster.member.queue.ReadQueue;
 import io.muster.member.queue.WriteBatch;
@@ -45,7 +45,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     private long leaderId;
     private final LongAdder leaderChanges = new LongAdder();
     private @Nullable DiskSpaceWatch space;
-    private @Nullable MemoryWatch memory;
+    private @Nullable MemoryQuorum memory;
 
     private volatile @Nullable Failure fence;
     // Odd while a large snapshot is replacing the keyspace.
@@ -70,10 +70,10 @@ public final class ReplicatedKeyspace implements Keyspace {
     }
 
     /// Connects this replica to its engine and to the watches over disk space and memory. Call this first.
-    public void servedBy(RaftEngine raft, DiskSpaceWatch spaceWatch, MemoryWatch memoryWatch) {
+    public void servedBy(RaftEngine raft, DiskSpaceWatch spaceWatch, MemoryQuorum memoryQuorum) {
         engine = raft;
         space = spaceWatch;
-        memory = memoryWatch;
+        memory = memoryQuorum;
     }
 
     /// Fails all further writes and linearizable reads; null ends that.
@@ -106,7 +106,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     /// Proposes a v3 command at cluster version 3. One that adds no data is also accepted while memory or disk space is
     /// short, because the store gets smaller only by deletes and compaction.
     public CompletableFuture<CommandOutcome> propose(Command.V3 command, boolean adds) {
-        Failure refusal = adds ? refusal() : fence;
+        Failure refusal = adds ? refusal() : outage();
         if (adds && refusal == null && memory != null) {
             refusal = memory.refusal();
         }
@@ -115,9 +115,9 @@ public final class ReplicatedKeyspace implements Keyspace {
 
     @Override
     public CompletableFuture<Outcome> get(Read read) {
-        Failure fenced = fence;
-        if (fenced != null && read.consistency() == Read.Consistency.LINEARIZABLE) {
-            return CompletableFuture.completedFuture(fenced);
+        Failure outage = outage();
+        if (outage != null && read.consistency() == Read.Consistency.LINEARIZABLE) {
+            return CompletableFuture.completedFuture(outage);
         }
         return switch (read.consistency()) {
             case LOCAL -> CompletableFuture.completedFuture(read(read));
@@ -250,7 +250,12 @@ public final class ReplicatedKeyspace implements Keyspace {
     }
 
     private @Nullable Failure refusal() {
-        return fence != null || space == null ? fence : space.refusal();
+        Failure outage = outage();
+        return outage != null || space == null ? outage : space.refusal();
+    }
+
+    private @Nullable Failure outage() {
+        return fence != null || memory == null ? fence : memory.outage();
     }
 
     private void refused(long number) {

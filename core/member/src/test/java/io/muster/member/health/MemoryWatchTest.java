@@ -3,10 +3,8 @@ package io.muster.member.health;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.host.loop.Scheduler;
-import io.muster.member.NoPeers;
 import io.muster.member.StatedHeap;
 import io.muster.testing.Eventually;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class MemoryWatchTest {
@@ -14,7 +12,7 @@ class MemoryWatchTest {
     void garbageIsCollectedLongBeforeTheHeapIsFull() {
         var heap = new StatedHeap(4L << 30);
         heap.holdGarbage(2);
-        try (var watch = new MemoryWatch(1, heap, () -> 0, Set::of, new NoPeers(), Scheduler.SYSTEM, () -> {})) {
+        try (var watch = new MemoryWatch(heap, () -> 0, Scheduler.SYSTEM, () -> {})) {
             watch.start();
             Eventually.await("looks at the heap", () -> heap.looks.get() > 7);
             assertEquals(0, heap.collections.get());
@@ -30,7 +28,7 @@ class MemoryWatchTest {
         var heap = new StatedHeap(4L << 30);
         heap.holdLive(25);
         heap.holdGarbage(35);
-        try (var watch = new MemoryWatch(1, heap, () -> 0, Set::of, new NoPeers(), Scheduler.SYSTEM, () -> {})) {
+        try (var watch = new MemoryWatch(heap, () -> 0, Scheduler.SYSTEM, () -> {})) {
             watch.start();
             Eventually.await("looks at the heap", () -> heap.looks.get() > 7);
             assertEquals(0, heap.collections.get());

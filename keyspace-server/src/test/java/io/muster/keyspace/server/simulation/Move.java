@@ -53,6 +53,7 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         TRY_STALLED_V3("after all faults, the v3 stores of %d voters, from number %d after the leader, stand still"),
         TRY_SLOW_ELECTION("after all faults, the leader hangs, and the other voters take %d ms for each fsync"),
         PAUSE("member %d stands still for %d ms"),
+        HEAP("the heap of member %d has room for %d bytes of keys"),
         CLOCK("the clock of member %d is wrong by %d ms"),
         CUT("nothing gets from member %d to member %d"),
         ISOLATE("member %d and %d more are cut off from the others"),

@@ -15,6 +15,10 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
     private static final String ENGINE = "io.microraft.impl.";
     private static final List<PlantedBug> CORE = List.of(
             bug(
+                    "contagious-heap",
+                    "One member that is short of memory makes all members refuse writes.",
+                    Mutation.returns("member.health.MemoryQuorum", "hasQuorumWithRoom", 0)),
+            bug(
                     "forgotten-vote",
                     "A member does not save its vote.",
                     Mutation.returns("consensus.EngineStore", "persistAndFlushTerm", 0)),

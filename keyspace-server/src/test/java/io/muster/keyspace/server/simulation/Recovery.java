@@ -40,6 +40,7 @@ final class Recovery {
         world.network().heal();
         for (SimulatedMember member : List.copyOf(world.members())) {
             member.mendDisk();
+            member.heap().enlarge();
             member.setClock(Duration.ZERO);
             member.supportUpTo(ClusterRecord.LATEST_VERSION);
         }

@@ -146,6 +146,10 @@ final class ScheduleGenerator {
             useV3(millis);
         }
         moves.addAll(SlowDiskMoves.generate(random, members, millis));
+        for (int i = random.nextInt(8) == 0 ? 1 + random.nextInt(2) : 0; i > 0; i--) {
+            // The keys of a schedule take a few hundred bytes, most of them for the members.
+            moves.add(Move.of(moment(millis), Kind.HEAP, member(), 100 + random.nextInt(600)));
+        }
     }
 
     // Other faults then strike while urgent frames overtake an entry.

@@ -10,7 +10,6 @@ import io.muster.member.Member;
 import io.muster.member.MemberProbe;
 import io.muster.member.cluster.Membership;
 import io.muster.member.health.CheckSettings;
-import io.muster.member.health.Heap;
 import io.muster.member.peer.PeerPort;
 import io.muster.member.repair.RepairNeed;
 import io.muster.member.replica.Machine;
@@ -41,6 +40,7 @@ final class SimulatedMember {
     private final MemberInfo info;
     private final List<MemberInfo> met;
     private final RandomGenerator random;
+    private final SimulatedHeap heap = new SimulatedHeap(this::keyBytes);
     private MemberData data;
     private @Nullable SimulatedProcess process;
     private @Nullable Running running;
@@ -102,6 +102,14 @@ final class SimulatedMember {
         return Objects.requireNonNull(process);
     }
 
+    SimulatedHeap heap() {
+        return heap;
+    }
+
+    private long keyBytes() {
+        return running == null ? 0 : MemberProbe.weightOf(running.member());
+    }
+
     MemberData data() {
         return data;
     }
@@ -145,7 +153,7 @@ final class SimulatedMember {
                 data.v3(),
                 MemberData.SEGMENTS,
                 world.sizes().engine(),
-                new Heap.Unmanaged(1L << 40),
+                heap,
                 world.network().of(started),
                 line -> halted(started, line));
         try {

@@ -128,7 +128,7 @@ final class Simulation {
                     operator.perform(move, member);
                 }
             }
-            case KILL, POWER, VERSION, START, KILL_AT_FORCE, FAIL_AT_FORCE, SLOW, CLOCK -> {
+            case KILL, POWER, VERSION, START, KILL_AT_FORCE, FAIL_AT_FORCE, SLOW, HEAP, CLOCK -> {
                 SimulatedMember member = world.member(move.number(0));
                 if (member != null) {
                     treat(member, move);
@@ -271,6 +271,10 @@ final class Simulation {
                     tell(move);
                     member.start();
                 }
+            }
+            case HEAP -> {
+                tell(move);
+                member.heap().limitTo(move.number(1));
             }
             case CLOCK -> {
                 tell(move);

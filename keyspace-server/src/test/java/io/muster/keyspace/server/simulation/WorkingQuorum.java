@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.simulation;
 
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.LogProbe;
 import io.muster.member.MemberProbe;
 import io.muster.storage.LogPosition;
@@ -28,7 +29,15 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
 
     // After a forced start or the loss of a quorum's data, a history may have to refuse writes. `Recovery` checks that.
     private static boolean mustServe(World world, SimulatedHistory history) {
-        return history.keepsQuorum() && world.histories().parentOf(history).isEmpty();
+        return history.keepsQuorum() && world.histories().parentOf(history).isEmpty() && !mayRefuseForOneHeap(world);
+    }
+
+    // A member of an earlier release would run out of memory if the others continued.
+    private static boolean mayRefuseForOneHeap(World world) {
+        return world.members().stream()
+                .filter(member -> member.isRunning() && member.heap().isLimited())
+                .anyMatch(member ->
+                        !Feature.MEMORY_QUORUM.isIn(member.member().cluster().version()));
     }
 
     private static Optional<WorkingQuorum> of(World world, SimulatedHistory history) {
@@ -97,6 +106,7 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
         return member.isRunning()
                 && member.history() == history
                 && !member.isStalled(STALL_NANOS)
+                && !member.heap().isLimited()
                 && !data.isLogSpoiled()
                 // A removed member may stop at any time, and one below the cluster version must.
                 && !history.isRemoved(member.id())

@@ -25,7 +25,7 @@ public enum Feature {
     MEMBER_PLAN(4, "the [target size](../machines/lifecycle.md#target-size)"),
     V3_WRITE_RULES(4, "[alarm rules and responses of any size for writes](../reference/formats.md#log-entries)"),
 
-    MEMORY_QUORUM(5, "[writes while a minority is short of memory](limits.md#memory)"),
+    MEMORY_QUORUM(5, "[writes while a minority is short of memory](../reference/limits.md#memory)"),
     REPAIR_VOTES(5, "[votes of a member under repair](recovery.md#damaged-files)"),
 
     // These concern only one link, so they follow the version that its peer announces, not the cluster's.
