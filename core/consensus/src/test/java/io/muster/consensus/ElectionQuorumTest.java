@@ -48,12 +48,27 @@ class ElectionQuorumTest {
         assertEquals(1, bench.inner().term());
     }
 
-    private static LogEntry addition() {
+    /// Why [EngineTransport] drops the vote requests of a member that is no voter.
+    @Test
+    void theEngineAloneCountsItsOwnVoteAfterItsRemoval() {
+        List<RaftEndpoint> others = List.of(SECOND, THIRD);
+        LogEntry removal = change(new GroupChangeEntry(GroupStep.REMOVE, new MemberEndpoint(1), others, others));
+        BenchNode removed = BenchNode.restored(1, 10, 1, List.of(removal));
+        removed.elect(2, SECOND);
+        assertFalse(removed.inner().isVoter());
+        assertTrue(removed.inner().isLeader(), "elected by one of two voters");
+    }
+
+    private static LogEntry change(GroupChangeEntry change) {
         return MODELS.createLogEntryBuilder()
                 .setIndex(11)
                 .setTerm(1)
-                .setOperation(new GroupChangeEntry(GroupStep.ADD_LEARNER, new MemberEndpoint(4), ALL, VOTERS))
+                .setOperation(change)
                 .build();
+    }
+
+    private static LogEntry addition() {
+        return change(new GroupChangeEntry(GroupStep.ADD_LEARNER, new MemberEndpoint(4), ALL, VOTERS));
     }
 
     private void grantPreVote(RaftEndpoint member) {
