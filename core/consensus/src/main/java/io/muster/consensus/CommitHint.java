@@ -3,14 +3,15 @@ package io.muster.consensus;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.RaftMessage;
+import io.muster.storage.LogPosition;
 import java.util.List;
 
 /// A rejected append request, with the follower's commit index and the terms of the entries after it. They
 /// show the leader where the two logs match. A version 1 build neither sends nor reads them, and releases up to
 /// 0.3.0 know only the index.
 ///
-/// @param uncommitted oldest first; the newest may be missing
-record CommitHint(AppendEntriesFailureResponse response, long committed, List<TermEnd> uncommitted)
+/// @param uncommitted the last entry of each term, oldest first; the newest terms may be missing
+record CommitHint(AppendEntriesFailureResponse response, long committed, List<LogPosition> uncommitted)
         implements AppendEntriesFailureResponse {
     private static final long serialVersionUID = 1L;
     // Keeps the message small. Matching entries of further terms are sent again.
@@ -19,15 +20,15 @@ record CommitHint(AppendEntriesFailureResponse response, long committed, List<Te
     /// Adds this member's hint to a rejection, and returns any other message as it is.
     static RaftMessage addTo(RaftMessage message, EngineNode node) {
         return message instanceof AppendEntriesFailureResponse response
-                ? new CommitHint(response, node.commitIndex(), TermEnd.ofUncommitted(node, MAX_TERMS))
+                ? new CommitHint(response, node.commitIndex(), LogPositions.uncommittedTermEnds(node, MAX_TERMS))
                 : message;
     }
 
     /// The last index at which the leader's log is known to match the follower's. Committed entries do. Two logs
     /// with entries of the same term match up to the last one that both have, because one leader wrote them.
     long lastMatch(EngineNode leader) {
-        for (TermEnd end : uncommitted.reversed()) {
-            long index = TermEnd.find(leader, end.term(), end.index());
+        for (LogPosition end : uncommitted.reversed()) {
+            long index = LogPositions.lastIndexUpTo(leader, end.term(), end.index());
             if (leader.termOf(index) == end.term()) {
                 return Math.max(committed, index);
             }

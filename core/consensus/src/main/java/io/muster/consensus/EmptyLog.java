@@ -98,7 +98,7 @@ final class EmptyLog {
     }
 
     boolean mayStand() {
-        return counts() || reachesFormerEnd(node.end());
+        return counts() || reachesFormerEnd(LogPositions.end(node));
     }
 
     private boolean reachesFormerEnd(LogPosition end) {

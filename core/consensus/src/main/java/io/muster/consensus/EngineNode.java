@@ -16,7 +16,6 @@ import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotEntry;
 import io.microraft.model.message.RaftMessage;
-import io.muster.storage.LogPosition;
 import io.muster.storage.SnapshotMeta;
 import java.util.Collection;
 import java.util.HashMap;
@@ -98,10 +97,6 @@ final class EngineNode {
 
     int lastTerm() {
         return log().lastLogOrSnapshotEntry().getTerm();
-    }
-
-    LogPosition end() {
-        return new LogPosition(lastTerm(), lastIndex());
     }
 
     long snapshotIndex() {

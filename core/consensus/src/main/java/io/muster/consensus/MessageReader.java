@@ -9,6 +9,7 @@ import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
+import io.muster.storage.LogPosition;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -136,10 +137,10 @@ final class MessageReader {
         return in.hasRemaining() ? new CommitHint(response, in.getLong(), decodeTermEnds(in)) : response;
     }
 
-    private static List<TermEnd> decodeTermEnds(ByteBuffer in) {
-        List<TermEnd> ends = new ArrayList<>();
+    private static List<LogPosition> decodeTermEnds(ByteBuffer in) {
+        List<LogPosition> ends = new ArrayList<>();
         for (int left = in.hasRemaining() ? Byte.toUnsignedInt(in.get()) : 0; left > 0; left--) {
-            ends.add(new TermEnd(in.getInt(), in.getLong()));
+            ends.add(new LogPosition(in.getInt(), in.getLong()));
         }
         return ends;
     }

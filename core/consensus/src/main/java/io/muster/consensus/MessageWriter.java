@@ -15,6 +15,7 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
+import io.muster.storage.LogPosition;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
@@ -106,12 +107,12 @@ final class MessageWriter {
     }
 
     private static ByteBuffer encodeHint(CommitHint hint) {
-        List<TermEnd> ends = hint.uncommitted();
+        List<LogPosition> ends = hint.uncommitted();
         ByteBuffer frame = encodeRejection(hint, 8 + (ends.isEmpty() ? 0 : 1 + 12 * ends.size()))
                 .putLong(hint.committed());
         if (!ends.isEmpty()) {
             frame.put((byte) ends.size());
-            ends.forEach(end -> frame.putInt(end.term()).putLong(end.index()));
+            ends.forEach(end -> frame.putInt(Math.toIntExact(end.term())).putLong(end.index()));
         }
         return frame.flip();
     }

@@ -286,7 +286,7 @@ public final class MicroRaftEngine implements RaftEngine {
 
     @Override
     public LogPosition end() {
-        return node.end();
+        return LogPositions.end(node);
     }
 
     @Override

@@ -26,7 +26,10 @@ final class OfferedEntries {
 
     /// See [RaftEngine#takeOver].
     LogPosition takeOver(long from, LogPosition end, LogPosition previous, List<LogRecord.Entry> entries) {
-        if (!entries.isEmpty() && node.leader() == null && !node.end().reaches(end) && continues(previous)) {
+        if (!entries.isEmpty()
+                && node.leader() == null
+                && !LogPositions.end(node).reaches(end)
+                && continues(previous)) {
             int term = Math.max(node.term(), Math.toIntExact(end.term()));
             engine.accept(TransferMessages.probe(new MemberEndpoint(from), term, previous.index(), previous.term())
                     .setCommitIndex(node.commitIndex())

@@ -16,6 +16,7 @@ import io.microraft.model.message.RaftMessage;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.fixture.Mutator;
+import io.muster.storage.LogPosition;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -105,7 +106,7 @@ class MessageTest {
                         .build(),
                 rejection,
                 new CommitHint(rejection, 2, List.of()),
-                new CommitHint(rejection, 2, List.of(new TermEnd(1, 7), new TermEnd(2, 9))),
+                new CommitHint(rejection, 2, List.of(new LogPosition(1, 7), new LogPosition(2, 9))),
                 MODELS.createInstallSnapshotRequestBuilder()
                         .setGroupId(MessageKind.GROUP)
                         .setSender(SECOND)

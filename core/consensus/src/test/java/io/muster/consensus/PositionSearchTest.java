@@ -9,6 +9,7 @@ import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
+import io.muster.storage.LogPosition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
@@ -138,7 +139,7 @@ class PositionSearchTest {
     void aHintAcknowledgesNothing() {
         Link link = new Link(log(4000, _ -> 1), log(500, _ -> 1), 490);
         var rejection = (AppendEntriesFailureResponse) link.respond(Release.VERSION_1);
-        link.deliver(new CommitHint(rejection, 9000, List.of(new TermEnd(TERM, 9000))));
+        link.deliver(new CommitHint(rejection, 9000, List.of(new LogPosition(TERM, 9000))));
         assertEquals(0, link.leader.inner().matchIndex(SECOND));
         assertEquals(3999, ((AppendEntriesRequest) link.latest()).getPreviousLogIndex());
     }

@@ -1,25 +1,32 @@
 package io.muster.consensus;
 
+import io.muster.storage.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The last entry of a term in a log.
-record TermEnd(int term, long index) {
-    /// The ends of the oldest terms among a member's uncommitted entries.
-    static List<TermEnd> ofUncommitted(EngineNode node, int maxTerms) {
-        List<TermEnd> ends = new ArrayList<>();
+/// Finds positions in the engine's log.
+final class LogPositions {
+    private LogPositions() {}
+
+    static LogPosition end(EngineNode node) {
+        return new LogPosition(node.lastTerm(), node.lastIndex());
+    }
+
+    /// The last entries of the oldest terms among a member's uncommitted entries.
+    static List<LogPosition> uncommittedTermEnds(EngineNode node, int maxTerms) {
+        List<LogPosition> ends = new ArrayList<>();
         long index = node.commitIndex();
         while (index < node.lastIndex() && ends.size() < maxTerms) {
             int term = node.termOf(index + 1);
-            index = find(node, term, node.lastIndex());
-            ends.add(new TermEnd(term, index));
+            index = lastIndexUpTo(node, term, node.lastIndex());
+            ends.add(new LogPosition(term, index));
         }
         return ends;
     }
 
     /// The last index up to `limit` whose entry has no later term than this. Entries that have left the heap count
     /// as term 0.
-    static long find(EngineNode node, int term, long limit) {
+    static long lastIndexUpTo(EngineNode node, long term, long limit) {
         long low = 0;
         long high = Math.min(limit, node.lastIndex());
         while (low < high) {
