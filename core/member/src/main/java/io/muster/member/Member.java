@@ -28,6 +28,7 @@ import io.muster.member.peer.CallingPeer;
 import io.muster.member.peer.ListenFailure;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.PeerPort;
+import io.muster.member.peer.Residence;
 import io.muster.member.peer.Vitals;
 import io.muster.member.repair.DamageWatch;
 import io.muster.member.repair.RepairNeed;
@@ -92,6 +93,11 @@ public final class Member implements MemberView, AutoCloseable {
                             settings.data(),
                             settings.peerPort(),
                             machine.network(),
+                            Residence.open(
+                                    files.residence(),
+                                    settings.membership().self().peerUrls(),
+                                    false,
+                                    machine.network()::localAddresses),
                             raft.maxClusterVersion(),
                             raft.election(),
                             machine.scheduler()),
@@ -286,6 +292,9 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public CompletableFuture<Optional<MemberFigures>> figures(MemberInfo member) {
+        if (isOneWay(member.id())) {
+            return parts.links.figuresOf(member.id());
+        }
         return member.id() == id()
                 ? CompletableFuture.completedFuture(Optional.of(parts.ownFigures()))
                 : parts.figures.ask(new MemberInfo(
@@ -295,6 +304,11 @@ public final class Member implements MemberView, AutoCloseable {
     @Override
     public boolean isConnected(long other) {
         return parts.links.isConnected(other);
+    }
+
+    /// Whether this member cannot dial the other one, and uses the connection that the other one has opened.
+    public boolean isOneWay(long other) {
+        return parts.links.isOneWay(other);
     }
 
     @Override

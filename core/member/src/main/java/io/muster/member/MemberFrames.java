@@ -41,9 +41,12 @@ record MemberFrames(
                 case FrameKind.APPLY_DELAY -> engine.receiveApplyDelay(from, delayIn(frame));
                 case FrameKind.HEARTBEAT, FrameKind.HEARTBEAT_RESPONSE -> engine.receiveUrgent(from, kind, frame);
                 case FrameKind.PAUSE ->
-                    engine.pauses().received(from, frame, () -> !links.caller(from)
-                            .address()
-                            .isEmpty());
+                    engine.pauses()
+                            .received(
+                                    from,
+                                    frame,
+                                    () -> links.isUp(from)
+                                            || !links.caller(from).address().isEmpty());
                 case FrameKind.SHORT_OF_SPACE -> receiveShortage(from, frame);
                 case FrameKind.MEMORY_REPORT -> memory.received(from, frame);
                 case FrameKind.CHECKSUM -> checks.received(from, frame);

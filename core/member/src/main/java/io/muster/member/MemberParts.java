@@ -35,6 +35,7 @@ import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.PeerFigures;
 import io.muster.member.peer.PeerPort;
 import io.muster.member.peer.PeerSettings;
+import io.muster.member.peer.Residence;
 import io.muster.member.peer.Vitals;
 import io.muster.member.repair.DamageWatch;
 import io.muster.member.repair.RepairContext;
@@ -46,6 +47,7 @@ import io.muster.member.replica.MemberLinks;
 import io.muster.member.replica.MemberSettings;
 import io.muster.member.replica.RaftSettings;
 import io.muster.member.replica.ReplicatedKeyspace;
+import io.muster.storage.SnapshotMeta;
 import io.muster.storage.Storage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -218,7 +220,13 @@ final class MemberParts {
             v3.recover();
             links.open(
                     machine.network(),
-                    new PeerSettings(membership.clusterId(), membership.self().id(), peerPort, members.known, election),
+                    new PeerSettings(
+                            membership.clusterId(),
+                            membership.self().id(),
+                            peerPort,
+                            members.known,
+                            election,
+                            residence(machine)),
                     new HistoryGate(
                             history,
                             histories,
@@ -257,6 +265,18 @@ final class MemberParts {
         heap.start();
         repairs.start();
         checks.start(election.multipliedBy(3));
+    }
+
+    // A member without peers records nothing until one dials it.
+    private Residence residence(Machine machine) {
+        Storage.Recovered found = storage.recovered();
+        boolean isNew = membership.members().size() > 1
+                && !found.lacking()
+                && found.entries().isEmpty()
+                && found.entriesAfter() <= SnapshotMeta.RESTORED_INDEX
+                && found.votes().stream().allMatch(vote -> vote.votedFor() == 0);
+        return Residence.open(
+                storage.residence(), membership.self().peerUrls(), isNew, machine.network()::localAddresses);
     }
 
     private void reportRecovery() {

@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
 /// member/lacking    present while the log lacks entries that the other members had
 /// member/mode       the cluster's mode, as far as this member knows it
 /// member/removed    present once the member has learned of its removal
+/// member/residence  where the member ran when it was last reached at its peer URL
 /// member/starting   present until the first log file exists
 /// member/wal-dir    the directory of the log, if it is kept elsewhere
 /// member/wal-end    where the log ended at the last clean stop
@@ -56,6 +57,7 @@ public final class DataDir implements MemberFiles {
     private static final String CONDEMNED = "condemned";
     private static final String HISTORY = "history";
     private static final String LACKING = "lacking";
+    private static final String RESIDENCE = "residence";
 
     private final Path path;
     private final Path member;
@@ -283,6 +285,39 @@ public final class DataDir implements MemberFiles {
     }
 
     @Override
+    public ResidenceFile residence() {
+        return new ResidenceFile() {
+            // No tool copies an inode or a birth time. Where the latter is unknown, Java gives the time of the last
+            // write, and the lock is never written. The path differs for a mounted snapshot of the file system.
+            @Override
+            public String location() throws IOException {
+                Path file = path.resolve("lock").toRealPath();
+                boolean unix =
+                        file.getFileSystem().supportedFileAttributeViews().contains("unix");
+                return file.toUri() + " " + (unix ? Files.getAttribute(file, "unix:ino") : "") + " "
+                        + Files.getAttribute(file, "creationTime");
+            }
+
+            @Override
+            public Optional<String> read() throws IOException {
+                Path file = member.resolve(RESIDENCE);
+                return Files.exists(file)
+                        ? Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))
+                        : Optional.empty();
+            }
+
+            @Override
+            public void save(String text) throws IOException {
+                synchronized (lock) {
+                    if (lock.isOpen()) {
+                        write(member, RESIDENCE, text);
+                    }
+                }
+            }
+        };
+    }
+
+    @Override
     public boolean isLacking() {
         return Files.exists(member.resolve(LACKING));
     }
@@ -356,7 +391,9 @@ public final class DataDir implements MemberFiles {
     @Override
     public void close() {
         try {
-            lock.close();
+            synchronized (lock) {
+                lock.close();
+            }
         } catch (IOException e) {
             LOG.warn("cannot release the lock of {}: {}", path, Reason.of(e));
         }

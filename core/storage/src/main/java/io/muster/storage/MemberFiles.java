@@ -60,6 +60,8 @@ public interface MemberFiles extends MemberPaths, AutoCloseable {
 
     DamageFiles damage();
 
+    ResidenceFile residence();
+
     /// Whether the log is known to lack entries.
     boolean isLacking();
 

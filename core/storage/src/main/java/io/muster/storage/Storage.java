@@ -361,6 +361,10 @@ public final class Storage implements AutoCloseable {
         files.savePeerVersions(versions);
     }
 
+    public ResidenceFile residence() {
+        return files.residence();
+    }
+
     public PendingAddresses addresses() {
         return files.addresses();
     }

@@ -156,6 +156,14 @@ public final class SimulatedDisk implements Disk {
         }
     }
 
+    /// Another disk with what this one shows now.
+    public synchronized SimulatedDisk copy() {
+        SimulatedDisk copy = new SimulatedDisk();
+        names.forEach((path, file) -> copy.names.put(path, file.copyTo(copy)));
+        copy.durableNames.putAll(copy.names);
+        return copy;
+    }
+
     /// Removes all files, durably.
     public synchronized void clear() {
         names.clear();

@@ -33,6 +33,14 @@ final class SimulatedFile implements OpenFile {
         touch(0, size);
     }
 
+    /// What it shows, as a durable file of another disk.
+    synchronized SimulatedFile copyTo(SimulatedDisk other) {
+        SimulatedFile copy = new SimulatedFile(other, 0);
+        copy.shown = shown.clone();
+        copy.durable = shown.clone();
+        return copy;
+    }
+
     /// Loses the cache, and by chance what was not forced.
     synchronized void losePower(RandomGenerator random) {
         int length = random.nextBoolean() ? shown.length : durable.length;

@@ -17,6 +17,8 @@ public final class SimulatedFiles implements MemberFiles {
     private Runnable settingAside = () -> {};
     private Precedence precedence = Precedence.NONE;
     private PeerVersions peerVersions = PeerVersions.NONE;
+    private String location = "original";
+    private @Nullable String residence;
     private boolean lacking;
     private @Nullable LogPosition formerEnd;
     private boolean hasOld;
@@ -24,6 +26,27 @@ public final class SimulatedFiles implements MemberFiles {
 
     public SimulatedFiles(Path directory) {
         this.directory = directory;
+    }
+
+    /// A copy of them.
+    ///
+    /// @param blockwise whether it keeps the inodes and paths, as the image of a whole disk does
+    public SimulatedFiles copy(boolean blockwise) {
+        SimulatedFiles copy = new SimulatedFiles(directory);
+        copy.location = blockwise ? location : "copy of " + location;
+        copy.residence = residence;
+        copy.addresses = addresses;
+        copy.identity = identity;
+        copy.condemned = condemned;
+        copy.history = history;
+        copy.mark = mark;
+        copy.precedence = precedence;
+        copy.peerVersions = peerVersions;
+        copy.lacking = lacking;
+        copy.formerEnd = formerEnd;
+        copy.hasOld = hasOld;
+        copy.logEnd = logEnd;
+        return copy;
     }
 
     /// Opens them for the member that `wanted` names.
@@ -124,6 +147,26 @@ public final class SimulatedFiles implements MemberFiles {
                 logEnd = LogEnd.UNKNOWN;
                 hasOld = true;
                 settingAside.run();
+            }
+        };
+    }
+
+    @Override
+    public ResidenceFile residence() {
+        return new ResidenceFile() {
+            @Override
+            public String location() {
+                return location;
+            }
+
+            @Override
+            public Optional<String> read() {
+                return Optional.ofNullable(residence);
+            }
+
+            @Override
+            public void save(String text) {
+                residence = text;
             }
         };
     }

@@ -61,6 +61,10 @@ record VitalsSource(
                         .map(MemberInfo::id)
                         .filter(member::isConnected)
                         .toList(),
+                member.members().stream()
+                        .map(MemberInfo::id)
+                        .filter(member::isOneWay)
+                        .toList(),
                 member.removedCallers(),
                 config.addresses().namesPeers() ? config.peerUrls() : List.of(),
                 member.lacksLog(),

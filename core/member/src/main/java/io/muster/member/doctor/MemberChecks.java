@@ -72,6 +72,7 @@ final class MemberChecks {
                             ? "no quorum shows which member is right; compare their keys before you replace one"
                             : replace);
         } else if (member.connected()) {
+            oneWay(peerUrls);
             if (keepsRestarting()) {
                 warning("restarts", losses(), READ_LOG);
             }
@@ -119,6 +120,23 @@ final class MemberChecks {
                                             + ". If its machine is lost, a new one with join: auto replaces it: at once with the same name or peer URL, otherwise after join-replace-after. To retire it: "
                                             + remove
                                     : ""));
+        }
+    }
+
+    private void oneWay(String peerUrls) {
+        List<String> blocked = cluster.members().stream()
+                .filter(each -> each.vitals()
+                        .filter(vitals -> vitals.oneWay().contains(member.info().id()))
+                        .isPresent())
+                .map(cluster::label)
+                .toList();
+        if (!blocked.isEmpty()) {
+            error(
+                    "member-down",
+                    "is unreachable at " + peerUrls + " from " + String.join(", ", blocked)
+                            + "; it takes part over the connections that it opens itself",
+                    "check its --listen-peer-urls, its peer certificate and the firewalls on both sides: curl "
+                            + member.info().peerUrls().getFirst() + "/version from " + blocked.getFirst());
         }
     }
 

@@ -53,7 +53,7 @@ public final class HistoryGate implements FrameReceiver {
         HistoryClaim other = HistoryClaim.decode(from, content);
         claim = other;
         if (returnPath) {
-            // The watch needs the claims in order, and gets them from the member's own link.
+            // The watch needs the claims in order, and gets them from the connection that carries all frames.
             return;
         }
         boolean fromTheStart = witnessed && other.history().hasId();

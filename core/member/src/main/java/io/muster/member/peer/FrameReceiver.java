@@ -15,12 +15,13 @@ public interface FrameReceiver {
     /// @throws IllegalArgumentException when the frame is malformed; the link is then closed
     void onFrame(long from, ByteBuffer frame);
 
-    /// The receiver for a new connection, which gets only that connection's frames and greetings.
+    /// The receiver for a connection on which a member begins to send all its frames. It gets only that connection's
+    /// frames and greetings.
     default FrameReceiver forConnection() {
         return this;
     }
 
-    /// The receiver for the urgent frames that come back on a connection of this member, and for their greetings.
+    /// The receiver for the urgent frames on any other connection, and for their greetings.
     default FrameReceiver forReturnPath() {
         return forConnection();
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The first bytes on a link, from the member that opened it: its identity, its addresses and the member that
-/// it wants to reach. The response is one byte. After [#WELCOME], acknowledgements and urgent frames follow
+/// it wants to reach. The response is one byte. After [#WELCOME], acknowledgements and frames follow
 /// ([ReturnReader]). After [#REFUSED] or [#GONE], a two-byte length and the reason as text follow.
 ///
 /// @param peerUrls the sender's addresses, for a receiver that was away while the members changed and does
@@ -27,7 +27,8 @@ record Hello(int format, long clusterId, long from, long to, List<String> peerUr
     /// The size of the part that is the same in every format.
     static final int FIXED_SIZE = 36;
 
-    private static final int URLS_MAX = 1 << 13;
+    static final int URLS_MAX = 1 << 13;
+
     private static final String OTHER_CLUSTER = "belongs to cluster ";
     private static final String OTHER_MEMBER = "looks for member ";
 

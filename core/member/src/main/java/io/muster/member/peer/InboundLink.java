@@ -1,51 +1,62 @@
 package io.muster.member.peer;
 
 import io.muster.common.os.Reason;
-import io.muster.consensus.FrameKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.eclipse.jetty.io.AbstractConnection;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The connection on which another member sends to this one.
+/// A connection that another member has opened to this one.
 final class InboundLink extends AbstractConnection implements Connection.UpgradeTo {
     private static final Logger LOG = LoggerFactory.getLogger(InboundLink.class);
     private static final int USUAL_BUFFER = 1 << 16;
     // Has room for a full append request or a part of a snapshot. Allocating that for each would cost more than
     // receiving it.
-    private static final int KEPT_BUFFER = (4 << 20) + USUAL_BUFFER;
-    private static final int LARGEST_FRAME = 1 << 29;
+    static final int KEPT_BUFFER = (4 << 20) + USUAL_BUFFER;
+    static final int LARGEST_FRAME = 1 << 29;
     private static final long PAUSE_NANOS = LinkAcknowledgements.PAUSE.toNanos();
+    private static final Duration LOOK = Duration.ofMillis(500);
+    // Enough for this member to dial a caller that has just started.
+    private static final int LOOKS_BEFORE_WARNING = 20;
 
     private final LinkAcceptor acceptor;
-    private final FrameReceiver receiver;
+    private final Scheduler scheduler;
     private final Callback readable = new WhenReadable();
     private final ReturnWriter back;
     private ByteBuffer buffer = BufferUtil.allocateDirect(USUAL_BUFFER);
     private volatile @Nullable Hello hello;
-    private volatile boolean invited;
+    private volatile @Nullable PeerConnection connection;
+    private volatile boolean spoke;
+    // Counted in looks, so that a pause of this process is not taken for the caller's silence.
+    private final AtomicInteger quietLooks = new AtomicInteger();
+    private int ignoredLooks;
     private boolean speaks;
     private long acknowledgedAt;
 
-    InboundLink(EndPoint endPoint, Executor executor, LinkAcceptor acceptor) {
-        super(endPoint, executor);
+    InboundLink(EndPoint endPoint, Connector connector, LinkAcceptor acceptor) {
+        super(endPoint, connector.getExecutor());
         this.acceptor = acceptor;
-        this.receiver = acceptor.newReceiver();
-        this.back = new ReturnWriter(endPoint);
+        this.scheduler = connector.getScheduler();
+        this.back = new ReturnWriter(endPoint, acceptor.newQueue());
     }
 
-    /// Sends an urgent frame on the return path. Returns false when it was not sent.
-    boolean sendBack(ByteBuffer frame) {
-        return invited && back.send(frame, receiver.greeting());
+    /// Whether it has brought a frame, even one that was ignored.
+    boolean hasSpoken() {
+        return spoke;
     }
 
     boolean hasHello() {
@@ -68,6 +79,10 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
     @Override
     public void onClose(@Nullable Throwable cause) {
         super.onClose(cause);
+        PeerConnection ended = connection;
+        if (ended != null) {
+            ended.ended();
+        }
         Hello from = hello;
         if (from != null) {
             acceptor.ended(from.from(), this);
@@ -87,6 +102,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
                     fillInterested(readable);
                     return;
                 }
+                heard();
                 acknowledge();
             }
         } catch (IOException | IllegalArgumentException e) {
@@ -109,6 +125,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
                 return false;
             }
         }
+        PeerConnection welcomed = Objects.requireNonNull(connection);
         while (buffer.remaining() >= 4) {
             int length = buffer.getInt(buffer.position());
             if (length <= 0 || length > LARGEST_FRAME) {
@@ -120,14 +137,14 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
             }
             int start = buffer.position() + 4;
             buffer.position(start + length);
-            if (!speaks) {
+            welcomed.received(buffer.slice(start, length));
+            if (!speaks && welcomed.isAccepted()) {
                 speaks = true;
                 acceptor.speaks(from.from(), this);
             }
-            if (length == 1 && buffer.get(start) == FrameKind.RETURN_PATH) {
-                invited = true;
-            } else {
-                acceptor.received(from.from(), buffer.slice(start, length), receiver);
+            if (!spoke) {
+                spoke = true;
+                look(from.from(), welcomed);
             }
         }
         if (!buffer.hasRemaining() && buffer.capacity() > KEPT_BUFFER) {
@@ -139,7 +156,14 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
     private boolean welcome(Hello from) {
         String objection = acceptor.objection(from);
         if (objection.isEmpty()) {
-            acceptor.welcomed(from.from(), this);
+            PeerConnection welcomed = acceptor.welcomed(
+                    from.from(), this, back, LocalAddresses.of(getEndPoint().getLocalSocketAddress()));
+            connection = welcomed;
+            if (welcomed == null || !getEndPoint().isOpen()) {
+                close();
+                Optional.ofNullable(welcomed).ifPresent(PeerConnection::ended);
+                return false;
+            }
             acknowledgedAt = System.nanoTime();
             back.answer(Hello.WELCOME, acceptor.acknowledgement());
             return true;
@@ -158,6 +182,39 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
                 .flip();
         getEndPoint().write(Callback.from(this::close), answer);
         return false;
+    }
+
+    private void heard() {
+        PeerConnection welcomed = connection;
+        quietLooks.set(0);
+        if (welcomed != null) {
+            welcomed.setSilent(false);
+        }
+    }
+
+    // A silent link stays open, because its member may only be paused.
+    private void look(long from, PeerConnection welcomed) {
+        if (!getEndPoint().isOpen()) {
+            return;
+        }
+        boolean silent = welcomed.isIntroduced()
+                && LOOK.multipliedBy(quietLooks.incrementAndGet()).compareTo(acceptor.timeout()) > 0;
+        welcomed.setSilent(silent);
+        acceptor.look(from);
+        ignoredLooks = silent || welcomed.isAccepted() ? 0 : ignoredLooks + 1;
+        if (ignoredLooks == LOOKS_BEFORE_WARNING) {
+            LOG.warn(
+                    "ignoring the process that connects as member {} from {}: it has not been reached at that member's"
+                            + " peer URL. If it runs on a copy of the data directory, stop it; if the member has moved, run"
+                            + " etcdctl member update; otherwise open the member's peer port",
+                    peer(),
+                    getEndPoint().getRemoteSocketAddress());
+        }
+        try {
+            var _ = scheduler.schedule(() -> look(from, welcomed), LOOK);
+        } catch (RejectedExecutionException _) {
+            // The peer port is closing.
+        }
     }
 
     // Bytes are acknowledged, not frames, because a large frame takes long to arrive.

@@ -2,6 +2,7 @@ package io.muster.member.peer;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +13,7 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Connector;
+import org.jspecify.annotations.Nullable;
 
 /// The acceptor of links on the peer port. It tells links from HTTP by their first bytes.
 final class LinkAcceptor extends AbstractConnectionFactory implements ConnectionFactory.Detecting {
@@ -40,7 +42,7 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
 
     @Override
     public Connection newConnection(Connector connector, EndPoint endPoint) {
-        return configure(new InboundLink(endPoint, connector.getExecutor(), this), connector, endPoint);
+        return configure(new InboundLink(endPoint, connector, this), connector, endPoint);
     }
 
     String objection(Hello hello) {
@@ -55,8 +57,8 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
         return peers.isGone(hello);
     }
 
-    /// Handles the first frame on a link, and closes the member's previous link. The member may have been
-    /// unable to report that it gave up that link.
+    /// Handles the first frame on a link that counts as the member's, and closes its previous link. The member may
+    /// have been unable to report that it gave up that link.
     void speaks(long from, InboundLink link) {
         InboundLink before = speaking.put(from, link);
         if (before != null) {
@@ -65,20 +67,17 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
         }
     }
 
-    /// Records a link on which a member was accepted, and closes its oldest link without frames if it has too many.
-    void welcomed(long from, InboundLink link) {
+    /// Records a link on which a member was accepted, and closes its oldest unused link if it has too many.
+    /// Returns null if the member has left meanwhile.
+    @Nullable
+    PeerConnection welcomed(long from, InboundLink link, Wire back, String source) {
         Set<InboundLink> links = open.computeIfAbsent(from, _ -> new CopyOnWriteArraySet<>());
         links.add(link);
         List<InboundLink> silent = links.stream()
                 .filter(each -> each.getEndPoint().isOpen() && !each.equals(speaking.get(from)))
                 .toList();
         silent.reversed().stream().skip(SILENT_MAX).forEach(InboundLink::close);
-    }
-
-    /// Sends an urgent frame on the return path of a member's link. Returns false when it was not sent.
-    boolean sendBack(long to, ByteBuffer frame) {
-        InboundLink link = speaking.get(to);
-        return link != null && link.sendBack(frame);
+        return peers.called(from, back, source);
     }
 
     /// Closes the links of a member.
@@ -95,6 +94,13 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
 
     CallingPeer caller(long member) {
         InboundLink link = speaking.get(member);
+        if (link == null) {
+            // A member that has moved is ignored, but its address helps the operator.
+            link = open.getOrDefault(member, Set.of()).stream()
+                    .filter(InboundLink::hasSpoken)
+                    .findFirst()
+                    .orElse(null);
+        }
         String address = "";
         if (link != null && link.getEndPoint().isOpen()) {
             address = link.getEndPoint().getRemoteSocketAddress() instanceof InetSocketAddress remote
@@ -104,11 +110,15 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
         return new CallingPeer(address, losses.recent(member, System.nanoTime()));
     }
 
-    FrameReceiver newReceiver() {
-        return peers.newReceiver();
+    FrameQueue newQueue() {
+        return peers.newQueue();
     }
 
-    void received(long from, ByteBuffer frame, FrameReceiver receiver) {
-        peers.received(from, frame, receiver);
+    Duration timeout() {
+        return peers.timeout();
+    }
+
+    void look(long from) {
+        peers.look(from);
     }
 }

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import tlschannel.ClientTlsChannel;
 import tlschannel.NeedsReadException;
 import tlschannel.TlsChannel;
@@ -14,6 +15,10 @@ import tlschannel.WouldBlockException;
 /// The byte stream of a link, plain or with TLS. It does not block, and one thread may read while another
 /// writes.
 sealed interface LinkChannel {
+    /// The most bytes for one write. The JDK copies all remaining bytes to native memory for each, however few the
+    /// socket accepts. It reuses that memory only for small writes.
+    int SLICE_BYTES = 128 << 10;
+
     /// Writes as many bytes as the connection accepts at once, and returns their number.
     int write(ByteBuffer bytes) throws IOException;
 
@@ -37,6 +42,11 @@ sealed interface LinkChannel {
         return false;
     }
 
+    /// The session in which the other side has shown its certificate; empty without TLS.
+    default Optional<SSLSession> session() {
+        return Optional.empty();
+    }
+
     /// The underlying socket.
     SocketChannel channel();
 
@@ -45,10 +55,6 @@ sealed interface LinkChannel {
 
     /// A connection without encryption.
     record Plain(SocketChannel channel) implements LinkChannel {
-        // The JDK copies all remaining bytes to native memory for each write, however few the socket accepts. It
-        // reuses that memory only for small writes.
-        private static final int SLICE_BYTES = 128 << 10;
-
         @Override
         public int write(ByteBuffer bytes) throws IOException {
             int start = bytes.position();
@@ -100,6 +106,11 @@ sealed interface LinkChannel {
             this.engine = source.engine(host, port);
             this.channel = channel;
             this.tls = ClientTlsChannel.newBuilder(channel, engine).build();
+        }
+
+        @Override
+        public Optional<SSLSession> session() {
+            return Optional.of(engine.getSession());
         }
 
         @Override

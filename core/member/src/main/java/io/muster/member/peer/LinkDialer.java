@@ -19,7 +19,6 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +31,21 @@ final class LinkDialer {
     private static final long HELLO_TIMEOUT_MILLIS = 5000;
 
     private final Supplier<Hello> hello;
-    private final ObjIntConsumer<String> verdicts;
+    private final Verdicts verdicts;
     private final @Nullable ClientTls tls;
 
+    @FunctionalInterface
+    interface Verdicts {
+        /// Handles the response to a hello.
+        ///
+        /// @param verdict see [Hello]
+        /// @param reason may be empty
+        void received(String url, int verdict, String reason);
+    }
+
     /// @param hello this member's hello, requested for each connection
-    /// @param verdicts called with the other side's reason, which may be empty, and verdict, see [Hello]
     /// @param tls for `https` URLs; null when there are none
-    LinkDialer(Supplier<Hello> hello, ObjIntConsumer<String> verdicts, @Nullable ClientTls tls) {
+    LinkDialer(Supplier<Hello> hello, Verdicts verdicts, @Nullable ClientTls tls) {
         this.hello = hello;
         this.verdicts = verdicts;
         this.tls = tls;
@@ -63,7 +70,7 @@ final class LinkDialer {
             channel.configureBlocking(false);
             LinkChannel wire =
                     secure ? secured(channel, authority.host(), authority.port(true)) : new LinkChannel.Plain(channel);
-            introduce(wire);
+            introduce(url, wire);
             return wire;
         } catch (IOException e) {
             channel.close();
@@ -118,7 +125,7 @@ final class LinkDialer {
         return new LinkChannel.Secured(channel, tls, host, port);
     }
 
-    private void introduce(LinkChannel wire) throws IOException {
+    private void introduce(String url, LinkChannel wire) throws IOException {
         try (Selector selector = Selector.open()) {
             Patience patience = new Patience(selector, wire.channel().register(selector, SelectionKey.OP_READ));
             ByteBuffer bytes = hello.get().encode();
@@ -131,7 +138,7 @@ final class LinkDialer {
                     : Short.toUnsignedInt(read(wire, 2, patience).getShort());
             String reason =
                     StandardCharsets.UTF_8.decode(read(wire, length, patience)).toString();
-            verdicts.accept(reason, verdict);
+            verdicts.received(url, verdict, reason);
             if (verdict != Hello.WELCOME) {
                 throw new IOException("it refused: this member " + reason);
             }

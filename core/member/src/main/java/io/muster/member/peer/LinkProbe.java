@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 
 /// Keeps the metrics of one link current while Raft sends nothing on it, as between followers or to a member that is
-/// down. It counts failed connections, and measures the round-trip time with pings. For the link's thread.
+/// down. It counts failed connections, and measures the round-trip time with pings. For any thread.
 final class LinkProbe {
     private static final long INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
     private static final int FRAME_BYTES = 9;
@@ -23,8 +23,8 @@ final class LinkProbe {
         this.traffic = traffic;
     }
 
-    /// Call often while the link is connected.
-    void connected() {
+    /// Call often while there is a connection.
+    synchronized void connected() {
         long now = System.nanoTime();
         if (now - lastNanos >= INTERVAL_NANOS && Feature.LINK_PINGS.isIn(links.versionOf(peer))) {
             lastNanos = now;
@@ -34,7 +34,10 @@ final class LinkProbe {
 
     /// A connection has broken, or an attempt to connect has failed.
     void failed() {
-        traffic.failed(peer);
+        // Alerts take these failures for a member that is down.
+        if (!links.isConnected(peer)) {
+            traffic.failed(peer);
+        }
     }
 
     /// Handles a received frame if it is a ping or its response, and tells whether it was. For any thread.

@@ -45,6 +45,16 @@ public final class PeerFigures implements AutoCloseable {
         return Json.MAPPER.writeValueAsString(figures);
     }
 
+    /// Empty when the text is malformed.
+    static Optional<MemberFigures> read(String text) {
+        try {
+            return Optional.ofNullable(Json.MAPPER.readValue(text, MemberFigures.class));
+        } catch (IOException e) {
+            LOG.debug("malformed figures: {}", e.toString());
+            return Optional.empty();
+        }
+    }
+
     /// Asks a member. Completes within a few seconds, empty when it does not answer or does not know the question.
     public CompletableFuture<Optional<MemberFigures>> ask(MemberInfo member) {
         var answer = new CompletableFuture<Optional<MemberFigures>>();

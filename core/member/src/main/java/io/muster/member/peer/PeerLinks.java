@@ -24,6 +24,9 @@ public interface PeerLinks extends AutoCloseable {
     /// Whether there is a connection to send on.
     boolean isConnected(long to);
 
+    /// Whether this member cannot dial the member, and sends on the connection that the member has opened.
+    boolean isOneWay(long member);
+
     /// The highest cluster version that the member supports, as announced on the current connection. It is 0
     /// without a connection, and for builds older than cluster version 1.
     int versionOf(long member);
@@ -49,8 +52,15 @@ public interface PeerLinks extends AutoCloseable {
         return List.of();
     }
 
+    /// Asks a member for its figures over the link, because peer HTTP does not reach one that [#isOneWay]. Completes
+    /// within a few seconds; empty without a response.
+    default CompletableFuture<Optional<MemberFigures>> figuresOf(long member) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
     /// Sends this member's statement about its side of a split cluster to whoever responds at the member's peer URLs.
-    /// Completes within a few seconds with that process's statement; empty if it makes none.
+    /// Completes within a few seconds with that process's statement; empty if it makes none. A member that
+    /// [#isOneWay] gets it over the link.
     CompletableFuture<Optional<String>> compareSides(MemberInfo member, String statement);
 
     @Override

@@ -1,6 +1,7 @@
 package io.muster.member.peer;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
 
 /// The network between members.
 @FunctionalInterface
@@ -15,4 +16,9 @@ public interface PeerNetwork {
     /// @param meters the registry for the traffic in each direction
     /// @throws ListenFailure naming the address that is not available
     PeerLinks connect(PeerSettings settings, FrameReceiver receiver, MeterRegistry meters);
+
+    /// The IP addresses of this machine.
+    default List<String> localAddresses() {
+        return LocalAddresses.all();
+    }
 }

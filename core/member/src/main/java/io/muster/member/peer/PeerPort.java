@@ -9,6 +9,7 @@ import io.muster.keyspace.membership.ClusterMode;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -58,6 +59,16 @@ public record PeerPort(
         return SecretFlags.plainUrl(String.join(",", peerUrls))
                 .filter(_ -> calling != null && !calling.allowsPlain())
                 .map(url -> "the peer URL " + url + " has no TLS, which the cluster secret needs; use https");
+    }
+
+    /// The TLS of the addresses that demand a certificate of their callers.
+    List<ServerTls> guarded() {
+        return listen.stream()
+                .map(Listen::tls)
+                .filter(Objects::nonNull)
+                .filter(ServerTls::requiresCertificate)
+                .distinct()
+                .toList();
     }
 
     /// A port for members only.

@@ -27,8 +27,8 @@ final class PeerTraffic {
         var _ = known(self, self);
     }
 
-    void reach(long self, long peer, OutboundLink link) {
-        Gauge gauge = Gauge.builder("etcd_network_active_peers", link, to -> to.isConnected() ? 1 : 0)
+    void reach(long self, long peer, PeerRoute route) {
+        Gauge gauge = Gauge.builder("etcd_network_active_peers", route, to -> to.isConnected() ? 1 : 0)
                 .description("1 while there is a connection for sending to the peer.")
                 .tag("Local", Long.toHexString(self))
                 .tag("Remote", Long.toHexString(peer))

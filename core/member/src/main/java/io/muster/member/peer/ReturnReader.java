@@ -1,90 +1,105 @@
 package io.muster.member.peer;
 
-import io.muster.common.cluster.Feature;
-import io.muster.consensus.FrameKind;
-import io.muster.consensus.Outbox;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 
 /// The reader of what a [ReturnWriter] sends on one connection of an [OutboundLink]: acknowledgements of one byte, and
-/// frames once they have been invited. A frame starts with a zero, the highest byte of its length, and no
-/// acknowledgement is zero. For the link's thread.
+/// frames once they have been invited. A frame starts with a zero, the highest byte of its length, or follows a
+/// [#LONG_FRAME]. No acknowledgement is either. For the link's thread.
 final class ReturnReader {
-    // The largest frame is a greeting, with 8 bytes per member.
-    private static final int BUFFER_BYTES = 8 << 10;
+    static final byte LONG_FRAME = 1;
+    static final int SHORT_FRAME_MAX = (1 << 24) - 1;
+
+    // The largest urgent frame is a greeting or an introduction.
+    private static final int USUAL_BUFFER = 2 * Hello.URLS_MAX;
+    // The same thread writes, so it must not read without end.
+    private static final int BYTES_PER_CALL = 1 << 20;
 
     private final LinkChannel wire;
-    private final IntConsumer versions;
-    private final Consumer<ByteBuffer> frames;
-    private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-    private int version;
-    private boolean invited;
+    private final PeerConnection connection;
+    private ByteBuffer buffer = ByteBuffer.allocate(USUAL_BUFFER);
+    private int wanted;
+    private boolean more;
 
-    /// @param versions called with the cluster version that an acknowledgement announces
-    /// @param frames called with each frame, which is valid during the call only
-    ReturnReader(LinkChannel wire, IntConsumer versions, Consumer<ByteBuffer> frames) {
+    ReturnReader(LinkChannel wire, PeerConnection connection) {
         this.wire = wire;
-        this.versions = versions;
-        this.frames = frames;
+        this.connection = connection;
     }
 
-    /// Sends the invitation once, as soon as the other side has announced a version that knows it. An earlier build
-    /// would take frames for acknowledgements, so it must get none unasked.
-    void invite(Consumer<ByteBuffer> link) {
-        if (!invited && Feature.RETURN_PATH.isIn(version)) {
-            invited = true;
-            link.accept(Outbox.newFrame(1).put(FrameKind.RETURN_PATH).flip());
-        }
-    }
-
-    /// Reads all that has arrived, because the selector cannot tell what TLS has buffered. Returns whether there was an
-    /// acknowledgement.
+    /// Reads what has arrived. Returns whether it shows that the other side receives data. While that side sends all
+    /// its frames here, any byte does: acknowledgements may wait behind them, and it stops if it hears nothing.
     ///
     /// @throws IllegalArgumentException when a frame is malformed
     boolean read() throws IOException {
         boolean acknowledged = false;
-        for (int count = wire.read(buffer); count != 0; count = wire.read(buffer)) {
+        more = false;
+        for (int total = 0; total < BYTES_PER_CALL; ) {
+            int count = wire.read(buffer);
             if (count < 0) {
                 throw new EOFException("it closed the connection");
             }
-            buffer.flip();
-            acknowledged |= consume();
-            buffer.compact();
+            if (count == 0) {
+                return acknowledged;
+            }
+            total += count;
+            if (buffer.position() >= wanted) {
+                buffer.flip();
+                acknowledged |= consume();
+                buffer.compact();
+            }
+            acknowledged |= connection.isIncoming();
+            resize();
         }
+        more = true;
         return acknowledged;
+    }
+
+    /// Whether to call [#read] again without waiting, because the selector cannot tell what TLS has buffered.
+    boolean hasMore() {
+        return more;
     }
 
     private boolean consume() {
         boolean acknowledged = false;
-        while (buffer.hasRemaining()) {
-            if (!invited || buffer.get(buffer.position()) != 0) {
-                version = LinkAcknowledgements.versionIn(buffer.get());
-                versions.accept(version);
+        wanted = 0;
+        while (buffer.hasRemaining() && wanted == 0) {
+            byte first = buffer.get(buffer.position());
+            if (first == 0 || first == LONG_FRAME) {
+                consumeFrame(first == 0 ? 4 : 5);
+            } else {
+                connection.announced(LinkAcknowledgements.versionIn(buffer.get()));
                 acknowledged = true;
-            } else if (!consumeFrame()) {
-                break;
             }
         }
         return acknowledged;
     }
 
-    private boolean consumeFrame() {
-        if (buffer.remaining() < 4) {
-            return false;
+    private void consumeFrame(int header) {
+        if (buffer.remaining() < header) {
+            wanted = header;
+            return;
         }
-        int length = buffer.getInt(buffer.position());
-        if (length == 0 || length > BUFFER_BYTES - 4) {
-            throw new IllegalArgumentException("urgent frame of " + length + " bytes");
+        int start = buffer.position() + header;
+        int length = buffer.getInt(start - 4);
+        if (length <= 0 || length > (connection.authenticated ? InboundLink.LARGEST_FRAME : USUAL_BUFFER - header)) {
+            throw new IllegalArgumentException("frame of " + length + " bytes on the return path");
         }
-        if (buffer.remaining() < 4 + length) {
-            return false;
+        if (buffer.remaining() < header + length) {
+            wanted = header + length;
+            return;
         }
-        int start = buffer.position() + 4;
         buffer.position(start + length);
-        frames.accept(buffer.slice(start, length));
-        return true;
+        connection.received(buffer.slice(start, length));
+    }
+
+    // The buffer grows with the received bytes, not with the announced size.
+    private void resize() {
+        if (!buffer.hasRemaining()) {
+            int size = Math.min(Math.max(wanted, InboundLink.KEPT_BUFFER), 2 * buffer.capacity());
+            buffer = ByteBuffer.allocateDirect(size).put(buffer.flip());
+        } else if (buffer.position() == 0 && buffer.capacity() > InboundLink.KEPT_BUFFER) {
+            buffer = ByteBuffer.allocate(USUAL_BUFFER);
+        }
     }
 }

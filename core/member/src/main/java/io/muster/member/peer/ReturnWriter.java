@@ -4,71 +4,80 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.eclipse.jetty.io.EndPoint;
-import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.thread.Invocable;
-import org.jspecify.annotations.Nullable;
+import org.eclipse.jetty.util.IteratingCallback;
 
-/// The writer of an [InboundLink]'s return path, which carries acknowledgements and urgent frames to a
-/// [ReturnReader]. Nothing large is sent in this direction, so no buffer on the way holds them up. May be used from any
-/// thread, and never blocks.
-final class ReturnWriter {
-    // Reached only when the other side has stopped reading.
-    private static final int WAITING_MAX = 256;
-
+/// The writer of an [InboundLink]'s return path, which carries acknowledgements and frames to a [ReturnReader]. While
+/// this member can dial the other one, nothing large is sent here, so no buffer on the way holds up urgent frames. May
+/// be used from any thread, and never blocks.
+final class ReturnWriter implements Wire {
     private final EndPoint endPoint;
-    private final Callback written = Callback.from(Invocable.InvocationType.NON_BLOCKING, this::written);
-    private final List<ByteBuffer> waiting = new ArrayList<>();
-    private @Nullable Greeting greeted;
-    private boolean writing;
+    private final Flusher flusher = new Flusher();
 
-    ReturnWriter(EndPoint endPoint) {
+    // Guarded by this.
+    private final FrameQueue waiting;
+    private boolean withinFrame;
+
+    ReturnWriter(EndPoint endPoint, FrameQueue waiting) {
         this.endPoint = endPoint;
+        this.waiting = waiting;
     }
 
     /// Sends the welcome or an acknowledgement.
     void answer(byte... bytes) {
-        synchronized (this) {
-            if (waiting.size() < WAITING_MAX) {
-                waiting.add(ByteBuffer.wrap(bytes));
-            }
-        }
-        flush();
+        var _ = send(ByteBuffer.wrap(bytes), Order.URGENT);
     }
 
-    /// Sends a frame, after the greeting if that has changed. Returns false when the frame was not sent.
-    boolean send(ByteBuffer frame, @Nullable Greeting greeting) {
+    @Override
+    public boolean send(ByteBuffer frame, Order order) {
         synchronized (this) {
-            if (waiting.size() >= WAITING_MAX) {
+            if (!endPoint.isOpen() || !waiting.add(frame, order)) {
                 return false;
             }
-            if (greeting != null && !greeting.equals(greeted)) {
-                waiting.add(greeting.frame());
-                greeted = greeting;
-            }
-            waiting.add(frame);
         }
-        flush();
+        flusher.iterate();
         return true;
     }
 
-    private void flush() {
-        ByteBuffer[] next;
-        synchronized (this) {
-            if (writing || waiting.isEmpty()) {
-                return;
-            }
-            writing = true;
-            next = waiting.toArray(ByteBuffer[]::new);
-            waiting.clear();
-        }
-        endPoint.write(written, next);
+    @Override
+    public void close() {
+        endPoint.close();
     }
 
-    // Also after a failure, which the link's reader detects.
-    private void written() {
-        synchronized (this) {
-            writing = false;
+    private synchronized List<ByteBuffer> nextSlices() {
+        List<ByteBuffer> slices = new ArrayList<>();
+        int room = LinkChannel.SLICE_BYTES;
+        while (room > 0) {
+            ByteBuffer frame = waiting.next();
+            if (frame == null) {
+                break;
+            }
+            if (!withinFrame && frame.remaining() - 4 > ReturnReader.SHORT_FRAME_MAX) {
+                slices.add(ByteBuffer.wrap(new byte[] {ReturnReader.LONG_FRAME}));
+            }
+            int count = Math.min(room, frame.remaining());
+            slices.add(frame.slice(frame.position(), count));
+            frame.position(frame.position() + count);
+            room -= count;
+            withinFrame = !waiting.written(count);
         }
-        flush();
+        return slices;
+    }
+
+    // It stops at a failure, which the link's reader detects too.
+    private final class Flusher extends IteratingCallback {
+        @Override
+        protected Action process() {
+            List<ByteBuffer> slices = nextSlices();
+            if (slices.isEmpty()) {
+                return Action.IDLE;
+            }
+            endPoint.write(this, slices.toArray(ByteBuffer[]::new));
+            return Action.SCHEDULED;
+        }
+
+        @Override
+        public InvocationType getInvocationType() {
+            return InvocationType.NON_BLOCKING;
+        }
     }
 }

@@ -1,13 +1,15 @@
 package io.muster.member.peer;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.muster.consensus.FrameKind;
+import io.muster.common.cluster.Feature;
+import io.muster.host.loop.Scheduler;
 import io.muster.http.server.FileDescriptors;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,12 +18,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The links to the other members, for frames in both directions.
 ///
-/// There is one connection per direction between two members, opened by the sender. [#follow] opens and
+/// Each of two members dials the other, and either connection is enough ([PeerRoute]). [#follow] opens and
 /// closes links when the members change. A member of this cluster that this one does not know is accepted
 /// too, and gets its responses at the addresses in its hello. It may have been added, and may even lead,
 /// while this member was away.
@@ -34,26 +35,38 @@ public final class SocketLinks implements PeerLinks {
 
     private final PeerSettings settings;
     private final FrameFilter filter;
-    private final FrameReceiver receiver;
     private final PeerTraffic traffic;
     private final RemovalNotices removal;
     private final LinkAcceptor acceptor = new LinkAcceptor(this);
     private final @Nullable PeerListener listener;
-    private final Map<Long, OutboundLink> links = new ConcurrentHashMap<>();
+    private final Map<Long, Link> links = new ConcurrentHashMap<>();
     private final Map<Long, List<String>> toldUrls = new ConcurrentHashMap<>();
     private final Set<Long> displaced = ConcurrentHashMap.newKeySet();
     private final RemovedCallers removedCallers = new RemovedCallers();
     private final SideCalls sideCalls;
+    private final LinkCalls linkCalls;
+    private final PeerRoute.Setup routes;
     private boolean closed;
+
+    private record Link(PeerRoute route, OutboundLink outbound, LinkProbe probe) {}
 
     /// See [PeerNetwork#connect].
     public SocketLinks(PeerSettings settings, FrameFilter filter, FrameReceiver receiver, MeterRegistry meters) {
         this.settings = settings;
         this.filter = filter;
-        this.receiver = receiver;
         this.traffic = new PeerTraffic(settings.selfId(), meters);
         this.removal = new RemovalNotices(settings.cluster(), settings.selfId());
         this.sideCalls = new SideCalls(settings.port().calling());
+        long process = Scheduler.SYSTEM.random() | 1;
+        this.linkCalls = new LinkCalls(this, settings.cluster(), process);
+        this.routes = new PeerRoute.Setup(
+                settings,
+                process,
+                receiver,
+                this::received,
+                links::size,
+                Thread::startVirtualThread,
+                from -> removal.received(from, Hello.GONE));
         this.listener = settings.port().listen().isEmpty() ? null : PeerListener.open(settings, acceptor);
         follow(Set.of());
     }
@@ -77,9 +90,20 @@ public final class SocketLinks implements PeerLinks {
 
     @Override
     public boolean send(long to, ByteBuffer frame) {
-        OutboundLink link = links.get(to);
+        return send(to, frame, false);
+    }
+
+    @Override
+    public boolean sendUrgent(long to, ByteBuffer frame) {
+        return send(to, frame, true);
+    }
+
+    private boolean send(long to, ByteBuffer frame, boolean urgent) {
+        Link link = links.get(to);
         int bytes = frame.remaining();
-        boolean sent = link != null && filter.passes(settings.selfId(), to) && link.send(frame);
+        boolean sent = link != null
+                && filter.passes(settings.selfId(), to)
+                && (urgent ? link.route.sendUrgent(frame) : link.route.send(frame));
         if (sent) {
             traffic.sent(to, bytes);
         } else if (link != null) {
@@ -89,36 +113,32 @@ public final class SocketLinks implements PeerLinks {
     }
 
     @Override
-    public boolean sendUrgent(long to, ByteBuffer frame) {
-        int bytes = frame.remaining();
-        // A member that gets no other frames must not take this one for reachable.
-        if (isConnected(to) && filter.passes(settings.selfId(), to) && acceptor.sendBack(to, frame)) {
-            traffic.sent(to, bytes);
-            return true;
-        }
-        return send(to, frame);
+    public boolean isConnected(long to) {
+        Link link = links.get(to);
+        return link != null && link.route.isConnected();
     }
 
     @Override
-    public boolean isConnected(long to) {
-        OutboundLink link = links.get(to);
-        return link != null && link.isConnected();
+    public boolean isOneWay(long member) {
+        Link link = links.get(member);
+        return link != null && link.route.isOneWay();
     }
 
     @Override
     public int versionOf(long member) {
-        OutboundLink link = links.get(member);
-        return link == null ? 0 : link.version();
+        Link link = links.get(member);
+        return link == null ? 0 : link.route.version();
     }
 
     @Override
     public boolean isDisplaced(long member) {
-        return displaced.contains(member);
+        // Its URL may lead elsewhere from this machine only.
+        return displaced.contains(member) && !isOneWay(member);
     }
 
     @Override
     public boolean hasCalledAll() {
-        return links.values().stream().allMatch(OutboundLink::hasCalled);
+        return links.values().stream().allMatch(link -> link.outbound.hasCalled());
     }
 
     @Override
@@ -133,7 +153,14 @@ public final class SocketLinks implements PeerLinks {
 
     @Override
     public CompletableFuture<Optional<String>> compareSides(MemberInfo member, String statement) {
-        return sideCalls.call(member, statement);
+        return isOneWay(member.id()) && knownUrls(member.id()).equals(member.peerUrls())
+                ? linkCalls.call(member.id(), LinkCalls.SIDE, statement)
+                : sideCalls.call(member, statement);
+    }
+
+    @Override
+    public CompletableFuture<Optional<MemberFigures>> figuresOf(long member) {
+        return linkCalls.call(member, LinkCalls.FIGURES, "").thenApply(text -> text.flatMap(PeerFigures::read));
     }
 
     @Override
@@ -141,7 +168,7 @@ public final class SocketLinks implements PeerLinks {
         sideCalls.close();
         synchronized (this) {
             closed = true;
-            links.values().forEach(OutboundLink::close);
+            links.values().forEach(link -> link.outbound.close());
         }
         if (listener != null) {
             listener.close();
@@ -179,45 +206,49 @@ public final class SocketLinks implements PeerLinks {
                 && settings.cluster().isGone(hello.from());
     }
 
-    FrameReceiver newReceiver() {
-        return receiver.forConnection();
+    FrameQueue newQueue() {
+        return new FrameQueue(links::size);
     }
 
-    void received(long from, ByteBuffer frame, FrameReceiver ofConnection) {
-        ByteBuffer greeting = Greeting.contentOf(frame);
-        if (greeting != null) {
-            ofConnection.onGreeting(from, greeting);
-            return;
+    Duration timeout() {
+        return settings.patience();
+    }
+
+    /// Adds a member's call to its route; null if it has none.
+    @Nullable
+    PeerConnection called(long from, Wire back, String source) {
+        Link link = links.get(from);
+        return link == null ? null : link.route.called(back, source);
+    }
+
+    /// Does the periodic work for a member that has called, because the thread that dials it may be waiting to connect.
+    void look(long from) {
+        Link link = links.get(from);
+        if (link != null) {
+            link.route.refresh();
+            link.probe.connected();
         }
+    }
+
+    private void received(long from, ByteBuffer frame, FrameReceiver ofConnection) {
         traffic.received(from, 4 + frame.remaining());
         if (links.containsKey(from)
                 && filter.passes(from, settings.selfId())
-                && !LinkProbe.takes(from, frame, this, traffic)) {
+                && !LinkProbe.takes(from, frame, this, traffic)
+                && !(Feature.SINGLE_CONNECTION.isIn(supportedVersion()) && linkCalls.takes(from, frame))) {
             ofConnection.onFrame(from, frame);
         }
     }
 
-    private Consumer<ByteBuffer> newReturnReceiver(long from) {
-        FrameReceiver ofConnection = receiver.forReturnPath();
-        // The sender has shown no client certificate on this connection, so it may not propose or append.
-        return frame -> {
-            int start = frame.position();
-            if (FrameKind.isUrgent(frame.get(start))
-                    || (frame.remaining() > 1 && FrameKind.isFollowerResponse(frame, start))) {
-                received(from, frame, ofConnection);
-            }
-        };
-    }
-
     private synchronized boolean welcome(Hello hello) {
-        OutboundLink back = links.get(hello.from());
+        Link back = links.get(hello.from());
         if (closed || (back == null && strangers() >= STRANGERS_MAX)) {
             return false;
         }
         toldUrls.put(hello.from(), hello.peerUrls());
         reach(hello.from());
         if (back != null) {
-            back.nudge();
+            back.outbound.nudge();
         }
         return true;
     }
@@ -240,45 +271,47 @@ public final class SocketLinks implements PeerLinks {
 
     private void reach(long id) {
         if (!links.containsKey(id)) {
-            OutboundLink link = linkTo(id);
+            Link link = linkTo(id);
             links.put(id, link);
-            traffic.reach(settings.selfId(), id, link);
-            link.start();
+            traffic.reach(settings.selfId(), id, link.route);
+            link.outbound.start();
         }
     }
 
     private void leave(long id) {
-        OutboundLink link = links.remove(id);
+        Link link = links.remove(id);
         if (link != null) {
-            link.close();
+            if (settings.cluster().isGone(id)) {
+                link.route.reportRemoval();
+            }
+            link.outbound.close();
             traffic.leave(id);
         }
         displaced.remove(id);
         acceptor.close(id);
     }
 
-    private OutboundLink linkTo(long id) {
+    private Link linkTo(long id) {
         try {
             LinkDialer dialler = new LinkDialer(
                     () -> hello(id),
-                    (reason, verdict) -> responded(id, verdict, reason),
+                    (url, verdict, reason) -> responded(id, url, verdict, reason),
                     settings.port().calling());
-            return new OutboundLink(
-                    id,
-                    links::size,
-                    dialler,
-                    new LinkProbe(id, this, traffic),
-                    () -> peerUrls(id),
-                    settings.patience(),
-                    () -> closeIfOutdated(id),
-                    receiver::greeting,
-                    () -> newReturnReceiver(id));
+            PeerRoute route = new PeerRoute(id, routes);
+            LinkProbe probe = new LinkProbe(id, this, traffic);
+            OutboundLink outbound = new OutboundLink(
+                    id, settings, route, links::size, dialler, probe, () -> peerUrls(id), () -> closeIfOutdated(id));
+            return new Link(route, outbound, probe);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open a selector for a peer link", e);
         }
     }
 
-    private void responded(long id, int verdict, String reason) {
+    private void responded(long id, String url, int verdict, String reason) {
+        // A URL from a hello may be that of a copy, whose cluster has removed this member.
+        if (verdict == Hello.GONE && !knownUrls(id).isEmpty() && !knownUrls(id).contains(url)) {
+            return;
+        }
         if (verdict == Hello.GONE || Hello.isMisdirected(reason)) {
             displaced.add(id);
         } else {
@@ -292,10 +325,12 @@ public final class SocketLinks implements PeerLinks {
     }
 
     // The committed addresses come first. If the member has moved while this one was away, its own hello has
-    // newer ones.
+    // newer ones. It has not if it calls from its listed address.
     private List<String> peerUrls(long id) {
         Set<String> urls = new LinkedHashSet<>(knownUrls(id));
-        urls.addAll(toldUrls.getOrDefault(id, List.of()));
+        if (urls.isEmpty() || !isOneWay(id)) {
+            urls.addAll(toldUrls.getOrDefault(id, List.of()));
+        }
         return List.copyOf(urls);
     }
 

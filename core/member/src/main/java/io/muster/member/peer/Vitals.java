@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param clockMillis its wall clock
 /// @param connected the IDs of the members to which it has a link
+/// @param oneWay those of them that it cannot dial
 /// @param removedCallers the IDs of removed members that keep connecting to it
 /// @param peerUrls those of its configuration; empty if that names none
 /// @param lacksLog whether it started without data and does not count for a quorum yet
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public record Vitals(
         long clockMillis,
         List<Long> connected,
+        List<Long> oneWay,
         List<Long> removedCallers,
         List<String> peerUrls,
         boolean lacksLog,
@@ -42,6 +44,8 @@ public record Vitals(
         List<Problem> warnings,
         List<String> secrets) {
     public Vitals {
+        // Releases up to 0.3.0 send none.
+        oneWay = Objects.requireNonNullElse(oneWay, List.of());
         // Releases before 0.3.0 send none.
         warnings = Objects.requireNonNullElse(warnings, List.of());
         secrets = Objects.requireNonNullElse(secrets, List.of());

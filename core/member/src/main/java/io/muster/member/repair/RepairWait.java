@@ -11,6 +11,7 @@ import io.muster.member.peer.PeerLinks;
 import io.muster.member.peer.PeerNetwork;
 import io.muster.member.peer.PeerPort;
 import io.muster.member.peer.PeerSettings;
+import io.muster.member.peer.Residence;
 import io.muster.storage.DataReplacement;
 import io.muster.storage.DataSettings;
 import io.muster.storage.Disk;
@@ -71,6 +72,7 @@ public final class RepairWait implements AutoCloseable {
             DataSettings data,
             PeerPort port,
             PeerNetwork network,
+            Residence residence,
             int supportedVersion,
             Duration election,
             Scheduler scheduler) {}
@@ -97,7 +99,8 @@ public final class RepairWait implements AutoCloseable {
                 setup.port.listen(), setup.port.calling(), null, setup.port.clientTimeout(), setup.port.mode());
         WaitingView view = new WaitingView(identity, setup.supportedVersion, need.finding(), this::removed);
         this.links = setup.network.connect(
-                new PeerSettings(identity.clusterId(), identity.memberId(), port, view, setup.election),
+                new PeerSettings(
+                        identity.clusterId(), identity.memberId(), port, view, setup.election, setup.residence),
                 this::received,
                 new CompositeMeterRegistry());
         LOG.error("{}; asking the other members to grant its repair", need.finding());

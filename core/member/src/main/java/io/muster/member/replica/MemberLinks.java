@@ -6,6 +6,7 @@ import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.peer.CallingPeer;
 import io.muster.member.peer.FrameReceiver;
+import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.PeerLinks;
 import io.muster.member.peer.PeerNetwork;
 import io.muster.member.peer.PeerSettings;
@@ -79,6 +80,18 @@ public final class MemberLinks implements Outbox {
     public boolean isUp(long member) {
         PeerLinks open = links;
         return open != null && open.isConnected(member);
+    }
+
+    /// See [PeerLinks#isOneWay].
+    public boolean isOneWay(long member) {
+        PeerLinks open = links;
+        return open != null && open.isOneWay(member);
+    }
+
+    /// See [PeerLinks#figuresOf].
+    public CompletableFuture<Optional<MemberFigures>> figuresOf(long member) {
+        PeerLinks open = links;
+        return open == null ? CompletableFuture.completedFuture(Optional.empty()) : open.figuresOf(member);
     }
 
     /// See [PeerLinks#hasCalledAll].

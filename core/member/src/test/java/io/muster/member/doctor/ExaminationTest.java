@@ -38,6 +38,7 @@ class ExaminationTest {
         String trouble = "";
         List<String> alarms = List.of();
         List<String> open = List.of();
+        List<Long> oneWay = List.of();
         List<Long> removed = List.of();
         List<String> peerUrls = List.of();
         CallingPeer caller = CallingPeer.UNKNOWN;
@@ -49,6 +50,7 @@ class ExaminationTest {
             var vitals = new Vitals(
                     NOW + skew,
                     List.of(),
+                    oneWay,
                     removed,
                     peerUrls,
                     lacksLog,
@@ -90,6 +92,7 @@ class ExaminationTest {
     @Test
     void findsProblemsOfAMember() {
         assertEquals("error member-down 3", findings(third -> third.connected = false));
+        assertEquals("error member-down 1", findings(third -> third.oneWay = List.of(1L)));
         assertEquals("warning peer-url 3", findings(third -> third.peerUrls = List.of("http://new:2380")));
         assertEquals("warning lag 3", findings(third -> third.index = INDEX - 1001));
         assertEquals("warning lag 3", findings(third -> third.lacksLog = true));

@@ -10,6 +10,7 @@ import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.keyspace.store.LocalKeyspace;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -53,6 +54,11 @@ final class FixedCluster implements ClusterView {
     @Override
     public boolean isGone(long id) {
         return gone.contains(id);
+    }
+
+    @Override
+    public Optional<String> compareSides(String statement) {
+        return Optional.of("not " + statement);
     }
 
     @Override

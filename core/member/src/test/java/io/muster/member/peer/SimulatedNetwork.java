@@ -1,11 +1,13 @@
 package io.muster.member.peer;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.common.cluster.Feature;
 import io.muster.host.loop.SimulatedProcess;
 import io.muster.host.loop.Timeline;
 import io.muster.keyspace.membership.MemberInfo;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,8 +23,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The network between members in a simulated world. As with TCP, frames arrive in order or not at all,
-/// lost packets cost time, and a connection breaks when nothing gets through for a while. Urgent frames take
-/// the return path of the receiver's connection, as in [SocketLinks].
+/// lost packets cost time, and a connection breaks when nothing gets through for a while. What is sent on which
+/// connection, and which process counts as a member, is decided by the [PeerRoute]s of production.
+///
+/// Faults name machines. A member's own machine has the member's ID.
 public final class SimulatedNetwork {
     private static final long DIAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -32,18 +36,30 @@ public final class SimulatedNetwork {
     private final RandomGenerator random;
     private final Observer observer;
     private final Map<Long, Links> running = new TreeMap<>();
+    // Firewalls by machine: whether packets are dropped instead of rejected.
+    private final Map<Long, Boolean> closedPorts = new HashMap<>();
+    private final Map<Long, Boolean> blockedDialers = new HashMap<>();
+    private final Map<String, Long> listeners = new HashMap<>();
     private final Set<Way> cut = new HashSet<>();
     private final Map<Way, Long> slow = new HashMap<>();
     private final Map<Long, Integer> bytesASecond = new HashMap<>();
     private int usualNanos = 500_000;
+    private long processes;
+    private long frames;
 
-    /// One direction between two members.
+    /// One direction between two machines.
     private record Way(long from, long to) {}
 
-    /// Sees each frame that is sent.
-    @FunctionalInterface
+    /// Sees the frames of members.
     public interface Observer {
+        /// A machine sends a frame.
         void sends(long from, ByteBuffer frame);
+
+        /// The member on one machine accepts a frame that another machine has sent.
+        void accepts(long from, long to, ByteBuffer frame);
+
+        /// It accepts one after a frame that was sent later, and that was not urgent.
+        void reordered(long from, long to);
     }
 
     public SimulatedNetwork(Timeline timeline, RandomGenerator random, Observer observer) {
@@ -53,14 +69,39 @@ public final class SimulatedNetwork {
     }
 
     /// The network as a process sees it.
-    public PeerNetwork of(SimulatedProcess process) {
-        return (settings, receiver, _) -> {
-            Links links = new Links(process, settings, receiver);
-            running.put(settings.selfId(), links);
-            links.follow(Set.of());
-            timeline.after(random.nextLong(DIAL_NANOS), links::dial);
-            return links;
+    ///
+    /// @param address the machine whose IP address it has; another one if they share it
+    /// @param url the peer URL that leads to its machine
+    public PeerNetwork of(SimulatedProcess process, long machine, long address, String url) {
+        listeners.put(url, machine);
+        String source = "10.0.0." + address;
+        return new PeerNetwork() {
+            @Override
+            public PeerLinks connect(PeerSettings settings, FrameReceiver receiver, MeterRegistry meters) {
+                Links links = new Links(process, machine, source, url, settings, receiver);
+                running.put(machine, links);
+                links.follow(Set.of());
+                timeline.after(random.nextLong(DIAL_NANOS), links::dial);
+                return links;
+            }
+
+            @Override
+            public List<String> localAddresses() {
+                return List.of(source);
+            }
         };
+    }
+
+    /// Blocks all connections that others open to a machine, including the present ones.
+    ///
+    /// @param silently whether packets are dropped instead of rejected
+    public void closePort(long machine, boolean silently) {
+        closedPorts.put(machine, silently);
+    }
+
+    /// Blocks all connections that a machine opens, as [#closePort] does.
+    public void blockDialling(long machine, boolean silently) {
+        blockedDialers.put(machine, silently);
     }
 
     /// Lets nothing through in this direction.
@@ -83,16 +124,43 @@ public final class SimulatedNetwork {
         usualNanos = nanos;
     }
 
-    /// Ends all cuts, delays and limits.
+    /// Ends all cuts, firewalls, delays and limits.
     public void heal() {
         cut.clear();
+        closedPorts.clear();
+        blockedDialers.clear();
         slow.clear();
         bytesASecond.clear();
     }
 
-    /// Whether the injected faults let two members exchange frames.
+    /// Whether the injected faults let two members exchange frames. A connection whose packets a firewall drops
+    /// prevents that until its timeout, because its dialer cannot tell it from a slow one.
     public boolean connects(long one, long other) {
-        return passes(one, other) && passes(other, one);
+        if (awaitsTimeout(one, other) || awaitsTimeout(other, one)) {
+            return false;
+        }
+        return (supportsOneWay(one) && supportsOneWay(other))
+                ? mayDial(one, other) || mayDial(other, one)
+                : mayDial(one, other) && mayDial(other, one);
+    }
+
+    private boolean awaitsTimeout(long from, long to) {
+        Links links = at(from);
+        return links != null && Boolean.TRUE.equals(firewallBetween(from, to)) && links.dialled.containsKey(to);
+    }
+
+    private boolean supportsOneWay(long machine) {
+        Links links = at(machine);
+        return links != null
+                && Feature.SINGLE_CONNECTION.isIn(links.settings.cluster().supportedVersion());
+    }
+
+    private boolean mayDial(long from, long to) {
+        return passes(from, to) && passes(to, from) && firewallBetween(from, to) == null;
+    }
+
+    private @Nullable Boolean firewallBetween(long from, long to) {
+        return closedPorts.getOrDefault(to, blockedDialers.get(from));
     }
 
     /// The longest time for a frame of this size in each direction.
@@ -114,27 +182,58 @@ public final class SimulatedNetwork {
         return !cut.contains(new Way(from, to));
     }
 
+    // A member that is being removed is no longer listed, but has told its URL.
+    private long machineAt(List<String> urls, long member) {
+        return urls.isEmpty() ? member : listeners.getOrDefault(urls.getFirst(), member);
+    }
+
     private @Nullable Links at(long id) {
         Links there = running.get(id);
         return there == null || there.process.isEnded() || there.closed ? null : there;
     }
 
-    /// One member's ends of its connections.
+    /// One process's ends of its connections.
     private final class Links implements PeerLinks {
         private final SimulatedProcess process;
+        private final long machine;
+        private final String address;
+        private final String url;
         private final PeerSettings settings;
-        private final FrameReceiver receiver;
         private final RemovalNotices removal;
-        private final Map<Long, Connection> connections = new TreeMap<>();
+        private final PeerRoute.Setup setup;
+        private final Map<Long, PeerRoute> routes = new TreeMap<>();
+        private final Map<Long, Connection> dialled = new TreeMap<>();
+        private final List<Connection> calls = new ArrayList<>();
         private final Set<Long> told = new TreeSet<>();
         private final Set<Long> displaced = new HashSet<>();
+        // By sending process, the number of the last frame that was received in order.
+        private final Map<Links, Long> received = new HashMap<>();
+        // Of the frame that is being received. Its number is 0 if it may overtake others.
+        private Links sender = this;
+        private long number;
         private boolean closed;
 
-        Links(SimulatedProcess process, PeerSettings settings, FrameReceiver receiver) {
+        Links(
+                SimulatedProcess process,
+                long machine,
+                String address,
+                String url,
+                PeerSettings settings,
+                FrameReceiver receiver) {
             this.process = process;
+            this.machine = machine;
+            this.address = address;
+            this.url = url;
             this.settings = settings;
-            this.receiver = receiver;
             this.removal = new RemovalNotices(settings.cluster(), settings.selfId());
+            this.setup = new PeerRoute.Setup(
+                    settings,
+                    ++processes,
+                    receiver,
+                    this::deliver,
+                    routes::size,
+                    Runnable::run,
+                    from -> removal.received(from, Hello.GONE));
         }
 
         @Override
@@ -143,47 +242,71 @@ public final class SimulatedNetwork {
             settings.cluster().members().forEach(member -> known.add(member.id()));
             known.remove(settings.selfId());
             told.removeIf(id -> settings.cluster().isGone(id));
-            known.forEach(id -> connections.computeIfAbsent(id, _ -> new Connection(this, id)));
-            connections.keySet().removeIf(id -> !known.contains(id) && !told.contains(id));
+            known.forEach(this::routeTo);
+            for (long id : List.copyOf(routes.keySet())) {
+                if (!known.contains(id) && !told.contains(id)) {
+                    leave(id);
+                }
+            }
+        }
+
+        private PeerRoute routeTo(long id) {
+            return routes.computeIfAbsent(id, _ -> new PeerRoute(id, setup));
+        }
+
+        private void leave(long id) {
+            PeerRoute route = routes.remove(id);
+            if (route != null && settings.cluster().isGone(id)) {
+                route.reportRemoval();
+            }
+            Optional.ofNullable(dialled.remove(id)).ifPresent(connection -> connection.dialer.close());
+            calls.stream()
+                    .filter(call -> call.dialer.links.settings.selfId() == id)
+                    .forEach(call -> call.acceptor.close());
         }
 
         @Override
         public boolean send(long to, ByteBuffer frame) {
-            Connection connection = connections.get(to);
-            return connection != null && connection.send(frame, false);
+            PeerRoute route = routes.get(to);
+            return route != null && route.send(frame);
         }
 
         @Override
         public boolean sendUrgent(long to, ByteBuffer frame) {
-            Connection connection = connections.get(to);
-            return connection != null && connection.send(frame, true);
+            PeerRoute route = routes.get(to);
+            return route != null && route.sendUrgent(frame);
         }
 
         @Override
         public boolean isConnected(long to) {
-            Connection connection = connections.get(to);
-            return connection != null && connection.far != null;
+            PeerRoute route = routes.get(to);
+            return route != null && route.isConnected();
+        }
+
+        @Override
+        public boolean isOneWay(long member) {
+            PeerRoute route = routes.get(member);
+            return route != null && route.isOneWay();
         }
 
         @Override
         public int versionOf(long member) {
-            Connection connection = connections.get(member);
-            return connection == null || connection.far == null
-                    ? 0
-                    : connection.far.settings.cluster().supportedVersion();
+            PeerRoute route = routes.get(member);
+            return route == null ? 0 : route.version();
         }
 
         @Override
         public boolean isDisplaced(long member) {
-            return displaced.contains(member);
+            return displaced.contains(member) && !isOneWay(member);
         }
 
         @Override
         public CompletableFuture<Optional<String>> compareSides(MemberInfo member, String statement) {
             CompletableFuture<Optional<String>> response = new CompletableFuture<>();
             process.after(usualNanos, () -> {
-                Links there = at(member.id());
-                boolean open = passes(settings.selfId(), member.id()) && passes(member.id(), settings.selfId());
+                long target = machineAt(member.peerUrls(), member.id());
+                Links there = at(target);
+                boolean open = mayDial(machine, target) || (isOneWay(member.id()) && mayDial(target, machine));
                 Optional<String> theirs = there != null && open && !there.process.isPaused()
                         ? there.settings.cluster().compareSides(statement)
                         : Optional.empty();
@@ -197,141 +320,173 @@ public final class SimulatedNetwork {
             closed = true;
         }
 
+        private boolean hasEnded() {
+            return closed || process.isEnded();
+        }
+
         private void dial() {
-            if (closed || process.isEnded()) {
+            if (hasEnded()) {
                 return;
             }
             if (!process.isPaused()) {
-                List.copyOf(connections.values()).forEach(Connection::keep);
+                calls.removeIf(call -> !call.keepCall());
+                dialled.values().removeIf(connection -> !connection.keepDialled());
+                for (long id : List.copyOf(routes.keySet())) {
+                    if (!dialled.containsKey(id)) {
+                        dial(id);
+                    }
+                }
+                routes.values().forEach(PeerRoute::refresh);
             }
             timeline.after(DIAL_NANOS + random.nextLong(DIAL_NANOS), this::dial);
         }
 
-        private int verdictOn(long caller) {
-            if (settings.cluster().isGone(caller)) {
-                return Hello.GONE;
+        private void dial(long to) {
+            long target = machineAt(settings.cluster().peerUrls(to), to);
+            Links there = at(target);
+            if (there == null
+                    || there.settings.selfId() != to
+                    || !mayDial(machine, target)
+                    || there.process.isPaused()) {
+                return;
             }
-            told.add(caller);
-            connections.computeIfAbsent(caller, _ -> new Connection(this, caller));
-            return Hello.WELCOME;
-        }
-
-        private void received(long from, ByteBuffer frame, FrameReceiver ofConnection) {
-            ByteBuffer greeting = Greeting.contentOf(frame);
-            if (greeting != null) {
-                ofConnection.onGreeting(from, greeting);
-            } else if (connections.containsKey(from)) {
-                ofConnection.onFrame(from, frame);
+            if (there.settings.cluster().isGone(settings.selfId())) {
+                displaced.add(to);
+                removal.received(to, Hello.GONE);
+                return;
             }
-        }
-    }
-
-    /// What one member sends to another.
-    private final class Connection {
-        private final Links near;
-        private final long to;
-        private @Nullable Links far;
-        private @Nullable Lane forward;
-        private @Nullable Lane back;
-        private long silentSince;
-
-        Connection(Links near, long to) {
-            this.near = near;
-            this.to = to;
+            displaced.remove(to);
+            removal.received(to, Hello.WELCOME);
+            there.told.add(settings.selfId());
+            Connection connection = new Connection(this, there);
+            dialled.put(to, connection);
+            there.calls.add(connection);
         }
 
-        /// Opens the connection, or finds out that it is broken.
-        void keep() {
-            Links there = at(to);
-            boolean open = passes(near.settings.selfId(), to) && passes(to, near.settings.selfId());
-            if (far == null) {
-                if (there != null && open && !there.process.isPaused()) {
-                    int verdict = there.verdictOn(near.settings.selfId());
-                    if (verdict == Hello.GONE) {
-                        near.displaced.add(to);
-                    } else {
-                        near.displaced.remove(to);
-                    }
-                    near.removal.received(to, verdict);
-                    if (verdict == Hello.WELCOME) {
-                        far = there;
-                        forward = new Lane(this, near, there, there.receiver.forConnection());
-                        back = !Feature.RETURN_PATH.isIn(
-                                        there.settings.cluster().supportedVersion())
-                                ? null
-                                : new Lane(this, there, near, near.receiver.forReturnPath());
-                        silentSince = timeline.nanos();
-                    }
+        private void deliver(long from, ByteBuffer frame, FrameReceiver receiver) {
+            if (routes.containsKey(from)) {
+                if (number != 0
+                        && !PeerRoute.mayOvertake(frame)
+                        && received.merge(sender, number, Math::max) != number) {
+                    observer.reordered(sender.machine, machine);
                 }
-            } else if (far != there || !there.connections.containsKey(near.settings.selfId())) {
-                reset();
-            } else if (open) {
-                silentSince = timeline.nanos();
-            } else if (timeline.nanos() - silentSince > PATIENCE_NANOS) {
-                reset();
+                observer.accepts(sender.machine, machine, frame.slice());
+                receiver.onFrame(from, frame);
             }
-            if (forward != null) {
-                forward.greet();
-            }
-        }
-
-        boolean send(ByteBuffer frame, boolean urgent) {
-            if (far == null || forward == null) {
-                return false;
-            }
-            Connection theirs = far.connections.get(near.settings.selfId());
-            Lane returning = theirs != null && theirs.far == near ? theirs.back : null;
-            (urgent && returning != null ? returning : forward).send(frame);
-            return true;
-        }
-
-        private void reset() {
-            far = null;
-            forward = null;
-            back = null;
         }
     }
 
-    /// One direction of a connection, until that breaks.
-    private final class Lane {
-        private final Connection connection;
-        private final Links source;
-        private final Links target;
+    /// A connection, until both ends have noticed that it is broken.
+    private final class Connection {
+        private final End dialer;
+        private final End acceptor;
+        private long openNanos = timeline.nanos();
+        private long heardNanos = timeline.nanos();
+
+        Connection(Links near, Links far) {
+            dialer = new End(this, near, far);
+            acceptor = new End(this, far, near);
+            acceptor.connection = far.routeTo(near.settings.selfId()).called(acceptor, far.address);
+            PeerRoute route = near.routeTo(far.settings.selfId());
+            PeerConnection opened = route.toDial(dialer, far.url, near.address, true);
+            dialer.connection = opened;
+            opened.announced(far.settings.cluster().supportedVersion());
+            route.dialled(opened);
+        }
+
+        private @Nullable Boolean firewall() {
+            return firewallBetween(dialer.links.machine, acceptor.links.machine);
+        }
+
+        /// Returns false when the dialer finds it broken.
+        boolean keepDialled() {
+            if (mayDial(dialer.links.machine, acceptor.links.machine)) {
+                openNanos = timeline.nanos();
+            }
+            boolean deaf = timeline.nanos() - openNanos > PATIENCE_NANOS;
+            if (deaf) {
+                dialer.sent.clear();
+            }
+            return dialer.keep(deaf);
+        }
+
+        /// Returns false when the acceptor finds it broken.
+        boolean keepCall() {
+            if (dialer.isPassable() && !dialer.isClosed()) {
+                heardNanos = timeline.nanos();
+            }
+            PeerConnection call = acceptor.connection;
+            if (call != null && call.isIntroduced()) {
+                call.setSilent(timeline.nanos() - heardNanos > PATIENCE_NANOS);
+            }
+            return acceptor.keep(false);
+        }
+    }
+
+    /// One end of a connection, with the frames that it has sent. The buffers on the way take all of them at once, so
+    /// none overtakes another.
+    private final class End implements Wire {
+        private final Connection whole;
+        private final Links links;
         private final Way way;
-        private final FrameReceiver receiver;
         private final Deque<Frame> sent = new ArrayDeque<>();
-        private @Nullable Greeting greeted;
+        private @Nullable PeerConnection connection;
         private long deliveredNanos;
         private boolean delivering;
+        private boolean closed;
 
-        private record Frame(long dueNanos, ByteBuffer bytes) {}
+        private record Frame(long dueNanos, long number, ByteBuffer bytes) {}
 
-        Lane(Connection connection, Links source, Links target, FrameReceiver receiver) {
-            this.connection = connection;
-            this.source = source;
-            this.target = target;
-            this.way = new Way(source.settings.selfId(), target.settings.selfId());
-            this.receiver = receiver;
+        End(Connection whole, Links links, Links target) {
+            this.whole = whole;
+            this.links = links;
+            this.way = new Way(links.machine, target.machine);
         }
 
-        void greet() {
-            Greeting current = source.receiver.greeting();
-            if (current != null && !current.equals(greeted)) {
-                greeted = current;
-                sent.add(new Frame(timeline.nanos(), current.frame().position(4).slice()));
-                deliverAt(timeline.nanos());
+        @Override
+        public boolean send(ByteBuffer frame, Order order) {
+            if (closed) {
+                return false;
             }
-        }
-
-        void send(ByteBuffer frame) {
-            greet();
             ByteBuffer copy = ByteBuffer.allocate(frame.remaining() - 4)
                     .put(frame.slice(frame.position() + 4, frame.remaining() - 4))
                     .flip();
             observer.sends(way.from(), copy.slice());
-            long delay = random.nextInt(usualNanos) + slow.getOrDefault(way, 0L);
-            sent.add(new Frame(timeline.nanos() + delay, copy));
+            long delay = order == Order.BARRIER ? 0 : random.nextInt(usualNanos) + slow.getOrDefault(way, 0L);
+            sent.add(new Frame(timeline.nanos() + delay, order == Order.LAST ? ++frames : 0, copy));
             deliverAt(timeline.nanos() + delay);
+            return true;
+        }
+
+        @Override
+        public void close() {
+            closed = true;
+        }
+
+        private End other() {
+            return equals(whole.dialer) ? whole.acceptor : whole.dialer;
+        }
+
+        private boolean isClosed() {
+            return closed || links.hasEnded();
+        }
+
+        private boolean isPassable() {
+            return !cut.contains(way) && whole.firewall() == null;
+        }
+
+        // What the other end sent before it closed may still arrive.
+        private boolean keep(boolean givesUp) {
+            End other = other();
+            boolean reset = Boolean.FALSE.equals(whole.firewall())
+                    || (other.isClosed() && other.isPassable() && other.sent.isEmpty());
+            PeerConnection open = connection;
+            if (open != null && (closed || givesUp || reset)) {
+                closed = true;
+                connection = null;
+                open.ended();
+            }
+            return !closed;
         }
 
         private void deliverAt(long nanos) {
@@ -352,15 +507,11 @@ public final class SimulatedNetwork {
         private void deliver() {
             delivering = false;
             Frame next = sent.peek();
-            if (next == null || !(equals(connection.forward) || equals(connection.back))) {
-                return;
-            }
-            if (at(way.to()) != target) {
-                // What the dialer sent before it ended may still arrive.
-                if (equals(connection.forward)) {
-                    connection.reset();
-                }
-            } else if (cut.contains(way) || target.process.isPaused()) {
+            End target = other();
+            PeerConnection receiver = target.connection;
+            if (next == null || receiver == null || target.isClosed()) {
+                sent.clear();
+            } else if (!isPassable() || target.links.process.isPaused()) {
                 deliverAt(timeline.nanos() + RESEND_NANOS);
             } else if (dueNanos(next) > timeline.nanos()) {
                 // The link may be healed before a large frame is through.
@@ -371,7 +522,13 @@ public final class SimulatedNetwork {
                 if (!sent.isEmpty()) {
                     deliverAt(sent.peek().dueNanos());
                 }
-                target.received(way.from(), next.bytes(), receiver);
+                if (equals(whole.dialer)) {
+                    whole.heardNanos = timeline.nanos();
+                    receiver.setSilent(false);
+                }
+                target.links.sender = links;
+                target.links.number = next.number();
+                receiver.received(next.bytes());
             }
         }
     }

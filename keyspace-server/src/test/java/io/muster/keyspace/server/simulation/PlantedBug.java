@@ -188,6 +188,7 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     PlantedLagBugs.all(),
                     PlantedV3Bugs.all(),
                     PlantedSlowDiskBugs.all(),
+                    PlantedLinkBugs.all(),
                     PlantedRepairBugs.all(),
                     PlantedVersionBugs.all(),
                     PlantedHealingBugs.all())

@@ -66,6 +66,7 @@ final class ScheduleGenerator {
             generator.moves.addAll(NarrowLinks.moves(generator.random, founders));
         } else if (Math.floorMod(seed, HEALING_SEEDS) == 0 && founders >= 3) {
             generator.heal();
+            generator.moves.addAll(LinkMoves.duringHealing(generator.random, founders));
             generator.expectWrites();
         } else if (Math.floorMod(seed, LAG_SEEDS) == 0 && founders >= 3) {
             generator.lag();
@@ -150,6 +151,7 @@ final class ScheduleGenerator {
             // The keys of a schedule take a few hundred bytes, most of them for the members.
             moves.add(Move.of(moment(millis), Kind.HEAP, member(), 100 + random.nextInt(600)));
         }
+        moves.addAll(LinkMoves.generate(random, members, moves, () -> moment(millis)));
     }
 
     // Other faults then strike while urgent frames overtake an entry.

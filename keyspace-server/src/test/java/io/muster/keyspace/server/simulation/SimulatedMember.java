@@ -154,7 +154,7 @@ final class SimulatedMember {
                 MemberData.SEGMENTS,
                 world.sizes().engine(),
                 heap,
-                world.network().of(started),
+                world.network().of(started, id(), id(), info.peerUrls().getFirst()),
                 line -> halted(started, line));
         try {
             Member member = Member.startRepairable(settings(forced), machine, new CompositeMeterRegistry());
@@ -396,8 +396,13 @@ final class SimulatedMember {
     }
 
     private MemberSettings settings(boolean forced) {
+        return settings(info, forced);
+    }
+
+    /// Its settings, with the URLs of `self`.
+    MemberSettings settings(MemberInfo self, boolean forced) {
         return new MemberSettings(
-                new Membership(CLUSTER, info, met, world.founders()),
+                new Membership(CLUSTER, self, met, world.founders()),
                 new DataSettings(data.directory(), null, Retention.DEFAULT, 1),
                 new RaftSettings(
                         Duration.ofMillis(100),

@@ -174,6 +174,15 @@ final class Simulation {
                 spares.networkIsCut(true);
                 world.network().cut(move.number(0), move.number(1));
             }
+            case CLOSE_PORT -> {
+                tell(move);
+                world.network().closePort(move.number(0), move.number(1) == 1);
+            }
+            case BLOCK_DIALLING -> {
+                tell(move);
+                world.network().blockDialling(move.number(0), move.number(1) == 1);
+            }
+            case CLONE -> world.clones().start(move);
             case DELAY -> {
                 tell(move);
                 world.network().delay(move.number(0), move.number(1), TimeUnit.MILLISECONDS.toNanos(move.number(2)));

@@ -28,13 +28,14 @@ final class World {
     private final List<Long> founders = new ArrayList<>();
     private final Clients clients;
     private final V3Clients v3 = new V3Clients(this);
+    private final Clones clones = new Clones(this);
     private MemberSizes sizes = MemberSizes.TINY;
     private @Nullable String found;
 
     World(long seed, int size, Story story) {
         this.seed = seed;
         this.story = story;
-        this.network = new SimulatedNetwork(timeline, random(0), this::promised);
+        this.network = new SimulatedNetwork(timeline, random(0), new FrameObserver());
         this.clients = new Clients(this);
         List<MemberInfo> all = new ArrayList<>();
         for (long id = 1; id <= size; id++) {
@@ -73,6 +74,10 @@ final class World {
 
     V3Clients v3() {
         return v3;
+    }
+
+    Clones clones() {
+        return clones;
     }
 
     Collection<SimulatedMember> members() {
@@ -120,6 +125,23 @@ final class World {
     boolean hasLog(long member) {
         SimulatedMember known = members.get(member);
         return known != null && known.hasLog();
+    }
+
+    private final class FrameObserver implements SimulatedNetwork.Observer {
+        @Override
+        public void sends(long from, ByteBuffer frame) {
+            promised(from, frame);
+        }
+
+        @Override
+        public void accepts(long from, long to, ByteBuffer frame) {
+            clones.check(from, to, frame);
+        }
+
+        @Override
+        public void reordered(long from, long to) {
+            found("member " + to + " gets the frames of member " + from + " out of order");
+        }
     }
 
     private void promised(long member, ByteBuffer frame) {

@@ -38,6 +38,7 @@ public enum Feature {
     RETURN_PATH(4),
     ROLL_CALL(4),
     SEEN_VERSIONS(5),
+    SINGLE_CONNECTION(5),
     URGENT_HEARTBEATS(4);
 
     private final int version;

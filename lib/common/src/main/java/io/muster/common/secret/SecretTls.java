@@ -5,12 +5,14 @@ import io.muster.common.tls.ChainCheck;
 import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.TlsIdentity;
 import io.muster.common.tls.TlsSource;
+import io.muster.common.tls.TrustedCas;
 import io.muster.common.tls.UnusableTls;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +71,11 @@ public final class SecretTls implements TlsSource {
     @Override
     public SSLContext context(ChainCheck check) throws UnusableTls {
         return identity().context(check);
+    }
+
+    @Override
+    public TrustedCas trustedCas() throws UnusableTls {
+        return new TrustedCas(Set.copyOf(identity().cas()));
     }
 
     @Override

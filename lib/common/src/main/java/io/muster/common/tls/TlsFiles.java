@@ -206,7 +206,8 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
         return new SingleKeyManager(chain, privateKey);
     }
 
-    private TrustedCas trustedCas() throws UnusableTls {
+    @Override
+    public TrustedCas trustedCas() throws UnusableTls {
         Set<X509Certificate> trusted =
                 authorities.isEmpty() ? SystemAuthorities.of(System.getenv()) : new LinkedHashSet<>();
         for (Path file : authorities) {

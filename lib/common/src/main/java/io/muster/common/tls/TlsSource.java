@@ -10,6 +10,9 @@ public interface TlsSource {
     /// Creates a context that also applies this check to the other side's certificate.
     SSLContext context(ChainCheck check) throws UnusableTls;
 
+    /// The CAs that a new context would trust.
+    TrustedCas trustedCas() throws UnusableTls;
+
     /// A value that changes whenever a new context is needed.
     String stamp();
 

@@ -9,6 +9,7 @@ import io.muster.common.tls.TlsSource;
 import io.muster.common.tls.TrustedCas;
 import io.muster.common.tls.UnusableTls;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
@@ -212,16 +213,8 @@ public final class ServerTls {
     private void admit(SslHandshakeListener.Event event) throws SSLException {
         SSLSession session = event.getSSLEngine().getSession();
         try {
-            List<X509Certificate> chain = Stream.of(session.getPeerCertificates())
-                    .map(X509Certificate.class::cast)
-                    .toList();
-            TrustedCas.requireUsable(chain.getFirst(), TrustedCas.CLIENT_AUTH);
-            rules.check(chain);
-            requireCurrent(chain.getFirst());
-            if (clients.checksAddress()
-                    && event.getEndPoint().getRemoteSocketAddress() instanceof InetSocketAddress remote) {
-                AddressCheck.require(chain.getFirst(), remote.getAddress());
-            }
+            List<X509Certificate> chain = chainOf(session);
+            checkVerified(chain, event.getEndPoint().getRemoteSocketAddress());
             if (files instanceof SecretTls) {
                 RequestCertificates.remember(session, chain.getFirst(), other -> requireCurrent(other.getFirst()));
             }
@@ -233,6 +226,35 @@ public final class ServerTls {
             // Jetty closes the connection only for an SSLException.
             logRejection(event, e);
             throw new SSLHandshakeException(Reason.of(e), e);
+        }
+    }
+
+    /// Checks the server of a connection that this process has opened, as a client of this listener would be checked.
+    /// May wait for DNS lookups.
+    ///
+    /// @throws CertificateException with the reason why such a client would be rejected
+    public void verifyAsClient(SSLSession session, SocketAddress remote) throws CertificateException {
+        try {
+            List<X509Certificate> chain = chainOf(session);
+            files.trustedCas().verifyClient(chain);
+            checkVerified(chain, remote);
+        } catch (SSLPeerUnverifiedException | UnusableTls e) {
+            throw new CertificateException(Reason.of(e), e);
+        }
+    }
+
+    private static List<X509Certificate> chainOf(SSLSession session) throws SSLPeerUnverifiedException {
+        return Stream.of(session.getPeerCertificates())
+                .map(X509Certificate.class::cast)
+                .toList();
+    }
+
+    private void checkVerified(List<X509Certificate> chain, SocketAddress remote) throws CertificateException {
+        TrustedCas.requireUsable(chain.getFirst(), TrustedCas.CLIENT_AUTH);
+        rules.check(chain);
+        requireCurrent(chain.getFirst());
+        if (clients.checksAddress() && remote instanceof InetSocketAddress inet) {
+            AddressCheck.require(chain.getFirst(), inet.getAddress());
         }
     }
 
@@ -273,6 +295,11 @@ public final class ServerTls {
         } catch (Exception e) {
             throw new IllegalStateException("TLS cannot be set up again", e);
         }
+    }
+
+    /// What is asked of clients now, see [#require].
+    public ClientAuthentication demands() {
+        return clients;
     }
 
     public boolean requiresCertificate() {

@@ -1,0 +1,125 @@
+package io.muster.member.peer;
+
+import io.muster.common.os.Reason;
+import io.muster.storage.ResidenceFile;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The evidence that this process is the one at its member's peer URL, for members that cannot dial that URL.
+///
+/// Flags are no evidence: a copy of the data directory may be started with the same ones. So the member records where
+/// it runs at its first start, and whenever another member reaches it at a URL. A copy inherits the record, but its
+/// files or its machine's addresses differ, so it claims nothing until it is reached itself. The listen addresses
+/// are left out, because a relay may be in front of them.
+///
+/// May be used from any thread.
+public final class Residence {
+    /// That of a member without files. It never claims a URL.
+    public static final Residence NONE = new Residence(null, "", List::of, null);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Residence.class);
+
+    private final @Nullable ResidenceFile file;
+    private final String place;
+    private final Supplier<List<String>> addresses;
+    private volatile @Nullable Stay stay;
+
+    /// @param place the location of the files, and the advertised peer URLs
+    /// @param addresses those of the machine
+    /// @param urls the peer URLs that led there
+    private record Stay(String place, List<String> addresses, List<String> urls) {
+        String toText() {
+            return place + "\n" + String.join(",", addresses) + "\n" + String.join(",", urls) + "\n";
+        }
+
+        static Optional<Stay> parse(String text) {
+            List<String> lines = text.lines().toList();
+            return lines.size() == 3
+                    ? Optional.of(new Stay(lines.get(0), split(lines.get(1)), split(lines.get(2))))
+                    : Optional.empty();
+        }
+
+        private static List<String> split(String line) {
+            return List.of(line.split(",", -1));
+        }
+    }
+
+    private Residence(
+            @Nullable ResidenceFile file, String place, Supplier<List<String>> addresses, @Nullable Stay stay) {
+        this.file = file;
+        this.place = place;
+        this.addresses = addresses;
+        this.stay = stay;
+    }
+
+    /// Reads the record. A member that cannot is still usable wherever it can be dialled.
+    ///
+    /// @param advertised the peer URLs of the member's configuration
+    /// @param isNew whether no process has voted or stored entries in these files, so that no original can exist
+    /// @param addresses gives the IP addresses of this machine
+    public static Residence open(
+            ResidenceFile file, List<String> advertised, boolean isNew, Supplier<List<String>> addresses) {
+        try {
+            String place = file.location() + " " + advertised.stream().sorted().toList();
+            Optional<String> saved = file.read();
+            Stay stay = saved.flatMap(Stay::parse)
+                    .filter(found -> found.place.equals(place))
+                    .orElse(null);
+            Residence residence = new Residence(file, place, addresses, stay);
+            if (isNew && saved.isEmpty()) {
+                residence.save(new Stay(place, addresses.get(), advertised));
+            }
+            return residence;
+        } catch (IOException e) {
+            LOG.warn("cannot read where this member has run; the others must dial it: {}", Reason.of(e));
+            return NONE;
+        }
+    }
+
+    /// The peer URLs that are known to lead to this process; empty if it may be a copy.
+    ///
+    /// @param source this machine's IP address on the connection that carries the claim; empty for a Unix socket
+    List<String> urls(String source) {
+        Stay known = stay;
+        return known != null && isSameMachine(known, source) ? known.urls : List.of();
+    }
+
+    private static boolean isSameMachine(Stay known, String source) {
+        return source.isEmpty() || known.addresses.contains(source);
+    }
+
+    /// Records that another member has reached this process at a URL. Waits for the disk if that is news.
+    ///
+    /// @param listed this member's present peer URLs; earlier ones are forgotten
+    synchronized void reachedAt(String url, List<String> listed) {
+        Stay known = stay;
+        List<String> now = addresses.get();
+        Stream<String> earlier = known != null && known.addresses.equals(now) ? known.urls.stream() : Stream.empty();
+        List<String> urls = Stream.concat(earlier.filter(listed::contains), Stream.of(url))
+                .distinct()
+                .sorted()
+                .toList();
+        Stay next = new Stay(place, now, urls);
+        if (!next.equals(known)) {
+            save(next);
+        }
+    }
+
+    private void save(Stay next) {
+        if (file == null) {
+            return;
+        }
+        stay = next;
+        try {
+            file.save(next.toText());
+        } catch (IOException e) {
+            LOG.warn("cannot save where this member runs; after a restart, the others must dial it: {}", Reason.of(e));
+        }
+    }
+}
