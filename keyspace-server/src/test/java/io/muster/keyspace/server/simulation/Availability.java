@@ -7,7 +7,6 @@ import io.muster.member.MemberProbe;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /// The check that a [WorkingQuorum] acknowledges a write within a bound, while all present faults stay in place.
 ///
@@ -24,6 +23,9 @@ final class Availability {
     private static final int TIMEOUTS_PER_ELECTION = 2;
     // As in `DiskTrial`: a slow leader must first notice that it is slow.
     private static final int TIMEOUTS_FOR_SLOW_DISK = 3;
+    // A damaged member waits for a grant before it concludes that the others have no leader. It waits twice if
+    // it first tries its old files, and cannot start on them.
+    private static final int TIMEOUTS_FOR_REPAIR = 5;
     private static final int ENTRIES_PER_ROUND_TRIP = 1_000;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -86,8 +88,9 @@ final class Availability {
         private final long firstTerm;
         private final long roundTripNanos;
         private final long transferRoundTrips;
-        private final boolean hasSlowDisk;
-        private final List<SimulatedMember> running = running().toList();
+        private final int faultTimeouts;
+        private final List<SimulatedMember> up =
+                world.members().stream().filter(SimulatedMember::isUp).toList();
         private long acknowledgedNanos = Long.MAX_VALUE;
 
         Measurement(WorkingQuorum quorum) {
@@ -95,7 +98,10 @@ final class Availability {
             this.firstTerm = term();
             this.roundTripNanos = slowestRoundTrip();
             this.transferRoundTrips = transferRoundTrips();
-            this.hasSlowDisk = running().anyMatch(member -> member.isStalled(TIMEOUT_NANOS / 2));
+            boolean slow = up.stream().anyMatch(member -> member.isStalled(TIMEOUT_NANOS / 2));
+            boolean damaged =
+                    quorum.members().stream().anyMatch(member -> member.data().isSpoiled());
+            this.faultTimeouts = (slow ? TIMEOUTS_FOR_SLOW_DISK : 0) + (damaged ? TIMEOUTS_FOR_REPAIR : 0);
         }
 
         /// Returns false when another fault has struck meanwhile.
@@ -109,7 +115,7 @@ final class Availability {
                 requireInTime(now);
                 if (now >= retryNanos) {
                     retryNanos += RETRY_NANOS;
-                    quorum.members().forEach(this::write);
+                    quorum.running().forEach(this::write);
                 }
                 world.runUntil(now + POLL_NANOS);
                 world.check();
@@ -126,7 +132,7 @@ final class Availability {
         }
 
         private boolean hasNewFault() {
-            return !running.stream().allMatch(SimulatedMember::isRunning)
+            return !up.stream().allMatch(SimulatedMember::isUp)
                     || WorkingQuorum.in(world)
                             .filter(now -> now.members().containsAll(quorum.members()))
                             .isEmpty();
@@ -161,7 +167,7 @@ final class Availability {
 
         private long timeouts() {
             long repeated = Math.clamp(term() - firstTerm - 1, 0, REPEATED_ELECTIONS_MAX);
-            return TIMEOUTS + repeated * TIMEOUTS_PER_ELECTION + (hasSlowDisk ? TIMEOUTS_FOR_SLOW_DISK : 0);
+            return TIMEOUTS + repeated * TIMEOUTS_PER_ELECTION + faultTimeouts;
         }
 
         private long roundTrips() {
@@ -169,8 +175,7 @@ final class Availability {
         }
 
         private long term() {
-            return quorum.members().stream()
-                    .filter(SimulatedMember::isRunning)
+            return quorum.running().stream()
                     .mapToLong(member -> MemberProbe.logOf(member.member()).term())
                     .max()
                     .orElse(0);
@@ -180,7 +185,7 @@ final class Availability {
         private long slowestRoundTrip() {
             long slowest = 0;
             for (SimulatedMember one : quorum.members()) {
-                for (SimulatedMember other : running) {
+                for (SimulatedMember other : up) {
                     if (one == other || world.network().connects(one.id(), other.id())) {
                         long link = world.network()
                                 .roundTripNanos(
@@ -197,7 +202,7 @@ final class Availability {
         // A lagging voter gets entries, and possibly a snapshot before them.
         private long transferRoundTrips() {
             long position = quorum.neededPosition();
-            long end = quorum.members().stream()
+            long end = quorum.running().stream()
                     .mapToLong(member -> MemberProbe.logOf(member.member()).lastIndex())
                     .max()
                     .orElseThrow();
@@ -205,10 +210,6 @@ final class Availability {
             long bytes = position >= log.last() ? 0 : log.bytesAfter(position) + log.stateBytes();
             return Math.max(0, end - position) / ENTRIES_PER_ROUND_TRIP
                     + bytes / world.sizes().engine().partBytes();
-        }
-
-        private Stream<SimulatedMember> running() {
-            return world.members().stream().filter(SimulatedMember::isRunning);
         }
     }
 

@@ -26,7 +26,7 @@ final class DamageMoves {
             int lost = random.nextBoolean() ? 0 : 1 + (member + 1) % members;
             long death = until + random.nextInt(6_000);
             moves.add(Move.of(death, Kind.KILL, lost));
-            long check = death + random.nextInt(8_000);
+            long check = death + random.nextInt(random.nextBoolean() ? 100 : 8_000);
             moves.add(Move.of(check, Kind.EXPECT_WRITE));
             for (int id = 1; id <= members; id++) {
                 moves.add(Move.of(check + 1, Kind.START, id));

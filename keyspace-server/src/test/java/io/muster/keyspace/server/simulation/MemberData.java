@@ -40,6 +40,8 @@ final class MemberData {
     private boolean spoiled;
     private boolean logSpoiled;
     private boolean hasLostSector;
+    private boolean keepsVoting;
+    private LogPosition endBeforeRepair = LogPosition.NONE;
 
     /// @param log that of the running process; null when there is none
     /// @param forcing called before each force
@@ -115,6 +117,9 @@ final class MemberData {
     void spoil(Move damage, RandomGenerator random) {
         spoiled = true;
         logSpoiled |= damage.kind() != Move.Kind.ROT_V3;
+        keepsVoting = !logSpoiled
+                && (keepsVoting || (record.isBound() && !files.isLacking()))
+                && Feature.REPAIR_VOTES.isIn(files.identity().clusterVersion());
         switch (damage.kind()) {
             case ROT_END -> disk.rotLastBatch(random);
             case LOSE_SECTOR -> {
@@ -171,6 +176,7 @@ final class MemberData {
                 world.found("members " + other.id() + " and " + id + " are repaired at once");
             }
         }
+        endBeforeRepair = logEnd();
         disk.clear();
         v3.directory().discard();
         record = new MemberRecord(world, id, Origin.EMPTY);
@@ -183,6 +189,16 @@ final class MemberData {
 
     boolean isBeingRepaired() {
         return files.isLacking() && record.repairedIn() != null;
+    }
+
+    /// Whether it was damaged while it counted, with an intact WAL, at a cluster version that lets it vote in a repair.
+    boolean keepsVoting() {
+        return keepsVoting;
+    }
+
+    /// The most current end of its log, and of the logs that repairs have set aside.
+    LogPosition logEnd() {
+        return record.end().reaches(endBeforeRepair) ? record.end() : endBeforeRepair;
     }
 
     /// Whether its WAL or a snapshot may be damaged.

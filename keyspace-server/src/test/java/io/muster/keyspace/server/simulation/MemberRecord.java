@@ -75,6 +75,13 @@ final class MemberRecord {
         return formerlyAcknowledged == null || own.reaches(formerlyAcknowledged) ? own : formerlyAcknowledged;
     }
 
+    /// The last entry that it has written.
+    LogPosition end() {
+        return terms.isEmpty()
+                ? LogPosition.NONE
+                : new LogPosition(terms.lastEntry().getValue(), terms.lastKey());
+    }
+
     private void reaches(long term, long index) {
         history().reaches(id, new LogPosition(term, index));
     }

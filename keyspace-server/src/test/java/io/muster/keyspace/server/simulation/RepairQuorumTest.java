@@ -67,7 +67,6 @@ class RepairQuorumTest {
         assertEquals(0, writesAfter(1, 3, faults));
     }
 
-    // The availability check skips a member that still waits, or has not saved the end of its log.
     private static long writesAfter(long seed, int members, String faults) {
         List<Move> moves = new ArrayList<>();
         for (String line : (V3_DATA + faults + "30000 expect-write").split(";", -1)) {

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /// A quorum of intact voters that are all connected to each other. It follows from the injected faults and from what
 /// the members have written. What a member claims about itself can add it to a quorum, but never excuses it.
@@ -62,7 +61,7 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
 
     private static boolean isIntact(SimulatedMember member, SimulatedHistory history) {
         MemberData data = member.data();
-        return works(member, history) && !data.isSpoiled() && hasLog(member);
+        return member.isRunning() && works(member, history) && !data.isSpoiled() && hasLog(member);
     }
 
     private static boolean hasLog(SimulatedMember member) {
@@ -74,12 +73,13 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
                 && (!data.files().isLacking() || member.wasReadmitted());
     }
 
-    // It cannot lead for long, but votes and acknowledges: its v3 store is damaged, it is under repair and has saved
-    // the
-    // end of its intact WAL, or the operator has stated that it is new.
+    // A member whose v3 store is damaged cannot lead for long. It must vote and acknowledge at each stage of its
+    // repair, and so must a member that the operator has confirmed as new.
     private static boolean onlyFollows(SimulatedMember member, SimulatedHistory history) {
-        return works(member, history)
-                && (hasLog(member) || member.data().files().formerEnd().isPresent());
+        MemberData data = member.data();
+        boolean counts = member.isRunning()
+                && (hasLog(member) || data.files().formerEnd().isPresent());
+        return works(member, history) && (data.keepsVoting() || counts);
     }
 
     // The entries that such a member has acknowledged may otherwise be only on members that are down.
@@ -87,23 +87,19 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
             List<SimulatedMember> members, SimulatedHistory history, List<Set<Long>> groups) {
         List<LogPosition> promised = members.stream()
                 .filter(member -> !isIntact(member, history))
-                .flatMap(member -> Stream.concat(Stream.of(end(member)), member.data().files().formerEnd().stream()))
+                .map(member -> member.data().logEnd())
                 .toList();
         return promised.isEmpty()
                 || members.stream()
                         .filter(member -> isIntact(member, history))
                         .filter(member -> groups.stream().allMatch(voters -> voters.contains(member.id())))
-                        .anyMatch(member -> promised.stream().allMatch(end(member)::reaches));
-    }
-
-    private static LogPosition end(SimulatedMember member) {
-        LogProbe log = MemberProbe.logOf(member.member());
-        return new LogPosition(log.termOf(log.lastIndex()), log.lastIndex());
+                        .anyMatch(member ->
+                                promised.stream().allMatch(member.data().logEnd()::reaches));
     }
 
     private static boolean works(SimulatedMember member, SimulatedHistory history) {
         MemberData data = member.data();
-        return member.isRunning()
+        return member.isUp()
                 && member.history() == history
                 && !member.isStalled(STALL_NANOS)
                 && !member.heap().isLimited()
@@ -159,10 +155,15 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
         Set<Long> voters = history.voters();
         return members.stream()
                 .filter(member -> voters.contains(member.id()))
-                .map(member -> member.data().record().committed())
+                .map(member ->
+                        member.data().isSpoiled() ? 0 : member.data().record().committed())
                 .sorted((one, other) -> Long.compare(other, one))
                 .toList()
                 .get(voters.size() / 2);
+    }
+
+    List<SimulatedMember> running() {
+        return members.stream().filter(SimulatedMember::isRunning).toList();
     }
 
     @Override
