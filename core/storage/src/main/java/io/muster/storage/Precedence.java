@@ -40,7 +40,7 @@ public record Precedence(
     /// Why a history refuses writes.
     ///
     /// @param winnerMillis the `sinceMillis` of the history that it gave way to
-    /// @param origin the member from whose data that history was forced; 0 if there is none, or it is unknown
+    /// @param origin the member of this history from whose data that one was forced; 0 without one
     /// @param reason one line for the operator
     public record Fence(long winnerMillis, long origin, String reason) {
         private static Fence parse(String millis, String rest) {

@@ -52,7 +52,7 @@ public final class OwnPrecedence {
             enforce(next);
         } else if (next.fence() == null) {
             onFence.accept(null);
-            LOG.warn("the fence is lifted: the forced member still runs in this cluster, so the other side is a copy");
+            LOG.warn("the fence is lifted: this cluster still runs the forced member, or had removed it");
         }
         try {
             storage.savePrecedence(next);

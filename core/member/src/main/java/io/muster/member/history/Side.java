@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// What a member states about its side of a split cluster, and the rules that decide which of two sides gives way.
 /// Both sides apply the same rules to the same two statements, so at most one does.
@@ -45,6 +46,11 @@ record Side(
         return fence != null && hasRemovedOnRequest(fence.origin())
                 ? other.precedence.withFence(null)
                 : other.precedence;
+    }
+
+    /// Whether a fence of another member of this side is void, because that has missed the removal of its origin.
+    boolean voids(Precedence.@Nullable Fence fence) {
+        return fence != null && informed && precedence.fence() == null && hasRemovedOnRequest(fence.origin());
     }
 
     /// The history ID, and the time of the forced start, which is all that a fence records of its winner.
@@ -92,10 +98,10 @@ record Side(
         }
         Instant since = Instant.ofEpochMilli(millis);
         if (other.precedence.isForced()) {
-            long origin = originOf(other);
+            long origin = members.contains(originOf(other)) ? originOf(other) : 0;
             String reason = theirs + " runs in a cluster that replaced this one at " + since
                     + ", by etcdctl recover or --force-new-cluster"
-                    + (members.contains(origin)
+                    + (origin != 0
                             ? ". If that was a drill on a copy, start the original member " + Long.toHexString(origin)
                             : "");
             return Optional.of(new Precedence.Fence(millis, origin, reason))

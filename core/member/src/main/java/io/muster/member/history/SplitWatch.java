@@ -270,6 +270,7 @@ public final class SplitWatch {
         if (side.members().contains(other.member())) {
             copies.addAll(other.copies());
             shared.put(other.member(), other.precedence());
+            own.update(precedence -> other.voids(precedence.fence()) ? precedence.withFence(null) : precedence);
         }
         Precedence theirs = side.learnsFrom(other);
         for (Precedence.Fence fence : Stream.of(side.precedence(), theirs)
