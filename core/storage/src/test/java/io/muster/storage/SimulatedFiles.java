@@ -19,6 +19,7 @@ public final class SimulatedFiles implements MemberFiles {
     private PeerVersions peerVersions = PeerVersions.NONE;
     private String location = "original";
     private @Nullable String residence;
+    private boolean wasFenced;
     private boolean lacking;
     private @Nullable LogPosition formerEnd;
     private boolean hasOld;
@@ -201,6 +202,12 @@ public final class SimulatedFiles implements MemberFiles {
     @Override
     public void savePrecedence(Precedence saved) {
         precedence = saved;
+        wasFenced |= saved.fence() != null;
+    }
+
+    /// Whether they have ever had a fence.
+    public boolean wasFenced() {
+        return wasFenced;
     }
 
     @Override

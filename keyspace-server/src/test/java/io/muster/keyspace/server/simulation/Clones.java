@@ -1,14 +1,7 @@
 package io.muster.keyspace.server.simulation;
 
-import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.consensus.Promise;
-import io.muster.host.loop.SimulatedProcess;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.member.Member;
-import io.muster.member.health.Heap;
-import io.muster.member.replica.Machine;
-import io.muster.storage.SimulatedFiles;
-import io.muster.storage.UnusableDataDir;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +12,7 @@ final class Clones {
     private static final int FIRST_MACHINE = 100;
 
     private final World world;
-    private final Map<Long, SimulatedProcess> running = new HashMap<>();
+    private final Map<Long, UncheckedMachine> running = new HashMap<>();
 
     Clones(World world) {
         this.world = world;
@@ -39,39 +32,15 @@ final class Clones {
         world.tell(move.text());
         long machine = machineOf(move.number(0));
         boolean image = move.number(1) == 1;
-        SimulatedProcess process = new SimulatedProcess(world.timeline(), world.random(machine), world::check);
-        SimulatedProcess earlier = running.put(machine, process);
+        UncheckedMachine copy = UncheckedMachine.withCopy(world, machine, original.data(), image);
+        UncheckedMachine earlier = running.put(machine, copy);
         if (earlier != null) {
-            earlier.end();
+            earlier.kill();
         }
-        MemberData data = original.data();
-        SimulatedFiles files = data.files().copy(image);
         MemberInfo urls = World.info(move.number(2) == 1 ? machine : original.id());
         MemberInfo self = new MemberInfo(original.id(), urls.name(), urls.peerUrls(), urls.clientUrls());
-        try {
-            var _ = Member.start(
-                    original.settings(self, false),
-                    new Machine(
-                            process,
-                            (_, _, wanted) -> files.open(wanted),
-                            data.disk().copy(),
-                            data.v3().copy(),
-                            MemberData.SEGMENTS,
-                            world.sizes().engine(),
-                            new Heap.Unmanaged(1L << 40),
-                            // An image runs on another host, and copied files on the same one.
-                            world.network()
-                                    .of(
-                                            process,
-                                            machine,
-                                            image ? machine : original.id(),
-                                            World.info(machine).peerUrls().getFirst()),
-                            _ -> process.end()),
-                    new CompositeMeterRegistry());
-        } catch (SimulatedProcess.Ended | UnusableDataDir e) {
-            world.tell("the copy does not start: " + e.getMessage());
-            process.end();
-        }
+        // An image runs on another host, and copied files on the same one.
+        copy.start(original.settings(self, false), image ? machine : original.id());
     }
 
     /// Checks a frame that one machine has accepted from another.

@@ -37,6 +37,7 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         SAVE("member %d saves its state as file %d"),
         RESTORE("member %d is restored from file %d"),
         FORCE_NEW_CLUSTER("member %d is started with --force-new-cluster"),
+        DRILL("a copy of the disk of member %d is forced elsewhere, and grows to %d members with the options %d"),
         VERSION("member %d gets --max-cluster-version=%d for its next start"),
         THROTTLE("each link to member %d carries %d bytes a second"),
         NARROW("each link carries %d bytes a second"),

@@ -190,6 +190,7 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     PlantedSlowDiskBugs.all(),
                     PlantedLinkBugs.all(),
                     PlantedRepairBugs.all(),
+                    PlantedDrillBugs.all(),
                     PlantedVersionBugs.all(),
                     PlantedHealingBugs.all())
             .flatMap(List::stream)

@@ -19,6 +19,8 @@ final class ScheduleGenerator {
     private static final int HEALING_SEEDS = 7;
     // One of so many schedules has a long lag.
     private static final int LAG_SEEDS = 19;
+    // One of so many schedules has a recovery drill on a copy.
+    private static final int DRILL_SEEDS = 19;
     private static final int KEYS = 6;
     private static final int[] SIZES = {3, 4, 5, 3, 4, 5, 3, 5, 2, 1};
 
@@ -64,6 +66,8 @@ final class ScheduleGenerator {
         ScheduleGenerator generator = new ScheduleGenerator(seed, founders);
         if (Math.floorMod(seed, NARROW_SEEDS) == 0) {
             generator.moves.addAll(NarrowLinks.moves(generator.random, founders));
+        } else if (Math.floorMod(seed, DRILL_SEEDS) == 0) {
+            generator.drill();
         } else if (Math.floorMod(seed, HEALING_SEEDS) == 0 && founders >= 3) {
             generator.heal();
             generator.moves.addAll(LinkMoves.duringHealing(generator.random, founders));
@@ -97,6 +101,13 @@ final class ScheduleGenerator {
         if (random.nextInt(3) == 0) {
             fault(FAULTS.get(random.nextInt(FAULTS.size())), moment(LagMoves.MILLIS));
         }
+    }
+
+    private void drill() {
+        for (int i = 20 + random.nextInt(50); i > 0; i--) {
+            moves.add(operation(500 + random.nextInt(DrillMoves.MILLIS)));
+        }
+        moves.addAll(DrillMoves.generate(random, members));
     }
 
     private void heal() {

@@ -31,6 +31,7 @@ final class Simulation {
     // The schedule stands still during each availability check.
     private long delayMillis;
     private @Nullable Move diskTrial;
+    private @Nullable Drill drill;
 
     private Simulation(Schedule schedule) {
         this.schedule = schedule;
@@ -94,6 +95,9 @@ final class Simulation {
         }
         spares.awaitHealing();
         new Recovery(world, operator).run();
+        if (drill != null) {
+            drill.awaitEnd();
+        }
         if (diskTrial != null) {
             new DiskTrial(world, diskTrial).run();
         }
@@ -132,6 +136,13 @@ final class Simulation {
                 SimulatedMember member = world.member(move.number(0));
                 if (member != null) {
                     treat(member, move);
+                }
+            }
+            case DRILL -> {
+                SimulatedMember member = world.member(move.number(0));
+                if (member != null && drill == null && Drill.isPossible(member)) {
+                    tell(move);
+                    drill = Drill.begin(world, member, move.number(1), move.number(2));
                 }
             }
             case STALL_V3 -> {

@@ -32,7 +32,7 @@ record Splits(World world) {
                 .anyMatch(member -> member.history() == history && member.isLeader() && !hasFence(member));
     }
 
-    private static boolean hasFence(SimulatedMember member) {
+    static boolean hasFence(SimulatedMember member) {
         return member.data().files().precedence().fence() != null;
     }
 }
