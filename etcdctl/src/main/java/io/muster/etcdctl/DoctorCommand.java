@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// The command `doctor`. It merges the findings of all members that it reaches, because each sees only its own links.
 final class DoctorCommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final List<String> NEED_QUORUM = List.of("quorum", "member-down", "peer-url");
+    private static final List<String> NEED_QUORUM = List.of("quorum", "member-down", "peer-url", "first-start");
 
     private static final String UNCHECKED = "unchecked";
     // A member with one of these findings may not have been examined.

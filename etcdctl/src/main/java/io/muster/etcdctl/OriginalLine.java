@@ -26,6 +26,7 @@ final class OriginalLine {
             "endpoint",
             "completion",
             "doctor",
+            "confirm-new",
             "recover",
             "revert",
             "readdress");

@@ -6,11 +6,13 @@ import io.muster.common.flags.Arguments;
 import io.muster.common.flags.Flag;
 import java.util.List;
 
-/// The arguments of `doctor`, `recover`, `readdress` and `revert`, which are the same with both APIs.
+/// The arguments of `doctor`, `confirm-new`, `recover`, `readdress` and `revert`, the same with both APIs.
 final class RecoveryVerbs {
     static final Flag DATA_DIR = Flag.text("data-dir", "data directory of the stopped member");
     static final Flag WAL_DIR = Flag.text("wal-dir", "dedicated WAL directory, if the member has one");
     static final Flag YES = Flag.toggle("yes", "back up and change the directory; without it, only report");
+    static final Flag NEVER_RAN =
+            Flag.toggle("yes", "accept that acknowledged writes can be lost if the member has run before");
     static final Flag SALVAGE =
             Flag.toggle("salvage", "if files are damaged, keep what can be read and list what is lost");
     static final Flag PEER_CERT = Flag.text("peer-cert-file", "TLS certificate for asking the other members");
@@ -21,6 +23,12 @@ final class RecoveryVerbs {
 
     static final Verb.Leaf DOCTOR = new Verb.Leaf(
             "doctor", "list the cluster's problems and their remedies", "", List.of(), (_, _) -> new Examine());
+    static final Verb.Leaf CONFIRM_NEW = new Verb.Leaf(
+            "confirm-new",
+            "without a quorum, state that a member has never run, so that it counts",
+            "<memberID>",
+            List.of(NEVER_RAN),
+            (line, _) -> new ConfirmNew(line));
     static final Verb.Leaf RECOVER = new Verb.Leaf(
             "recover",
             "after quorum loss, turn a stopped survivor into a single-member cluster",
@@ -54,6 +62,13 @@ final class RecoveryVerbs {
         @Override
         public ExitCode perform(Session session) throws CommandFailure, InterruptedException {
             return session.doctor();
+        }
+    }
+
+    record ConfirmNew(Arguments line) implements Unsynced {
+        @Override
+        public ExitCode perform(Session session) throws CommandFailure {
+            return session.confirmNew().run(line);
         }
     }
 

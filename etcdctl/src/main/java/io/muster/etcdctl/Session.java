@@ -172,6 +172,10 @@ final class Session {
         return new DoctorCommand(cluster, !options.isNamed(), terminal).run(options.output());
     }
 
+    ConfirmNewCommand confirmNew() {
+        return new ConfirmNewCommand(cluster, terminal);
+    }
+
     ClusterHealth health() {
         return new ClusterHealth(cluster, terminal);
     }

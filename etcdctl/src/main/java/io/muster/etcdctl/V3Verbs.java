@@ -32,13 +32,16 @@ final class V3Verbs {
         commands.add(SecretVerbs.group());
         commands.add(CertVerbs.group());
         commands.add(doctor(terminal));
-        commands.add(offline(RecoveryVerbs.RECOVER, run -> {
+        commands.add(ofBothApis(RecoveryVerbs.CONFIRM_NEW, run -> new ConfirmNewCommand(
+                        run.options().cluster(run.options().endpoints()), terminal)
+                .run(run.line())));
+        commands.add(ofBothApis(RecoveryVerbs.RECOVER, run -> {
             run.expect(0, 0, "recover takes no arguments");
             return new RecoveryCommands(run.line(), terminal).recover(SecretOption.of(run));
         }));
-        commands.add(offline(RecoveryVerbs.READDRESS, run -> new RecoveryCommands(run.line(), terminal)
+        commands.add(ofBothApis(RecoveryVerbs.READDRESS, run -> new RecoveryCommands(run.line(), terminal)
                 .readdress(SecretOption.applies(run))));
-        commands.add(offline(RecoveryVerbs.REVERT, run -> new RecoveryCommands(run.line(), terminal).revert()));
+        commands.add(ofBothApis(RecoveryVerbs.REVERT, run -> new RecoveryCommands(run.line(), terminal).revert()));
         commands.add(V3Command.leaf(
                         "completion",
                         "print a shell completion script for commands, options and keys",
@@ -53,7 +56,7 @@ final class V3Verbs {
         return commands;
     }
 
-    private static V3Command offline(Verb.Leaf verb, V3Command.Action action) {
+    private static V3Command ofBothApis(Verb.Leaf verb, V3Command.Action action) {
         return V3Command.leaf(verb.name(), verb.summary(), verb.usage(), verb.flags(), action)
                 .printingText();
     }

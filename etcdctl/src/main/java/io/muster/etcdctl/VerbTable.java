@@ -114,6 +114,7 @@ final class VerbTable {
             FileVerbs.IMPORT,
             FollowVerb.FOLLOW,
             RecoveryVerbs.DOCTOR,
+            RecoveryVerbs.CONFIRM_NEW,
             RecoveryVerbs.RECOVER,
             RecoveryVerbs.READDRESS,
             RecoveryVerbs.REVERT,

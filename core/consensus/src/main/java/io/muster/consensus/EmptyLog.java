@@ -170,6 +170,11 @@ final class EmptyLog {
         }
     }
 
+    /// Call once it is saved that this member has never had another log.
+    void confirmFirstStart() {
+        formerEnd = LogPosition.NONE;
+    }
+
     /// Call when a write that this member has proposed since its start is applied.
     void ownWriteCommitted() {
         if (!counts()) {
@@ -198,10 +203,11 @@ final class EmptyLog {
         if (!logged && formerEnd == null) {
             logged = true;
             LOG.warn(
-                    "{}. It counts for no majority until the others have committed a write without it",
+                    "{}. It counts for no majority until the others have committed a write without it. If they need it for a quorum and it has never run, state that with etcdctl confirm-new {}; etcdctl doctor prints the whole command",
                     restarted
                             ? "this member was stopped before it had received all of the log"
-                            : "this member has no log, but other members have one: it is new, or has lost its data");
+                            : "this member has no log, but other members have one: it is new, or has lost its data",
+                    Long.toHexString(MemberEndpoint.idOf(node.self())));
         }
     }
 

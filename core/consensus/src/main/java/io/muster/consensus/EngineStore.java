@@ -166,6 +166,11 @@ final class EngineStore implements RaftStore {
         onDisk(_ -> storage.setLacking(lacking));
     }
 
+    /// Saves that this member has had no log before the one that it lacks.
+    void setFirstStart() {
+        onDisk(_ -> storage.setFirstStart());
+    }
+
     /// Whether entries can be appended without running out of disk space.
     ///
     /// @param bytes their total size

@@ -73,6 +73,12 @@ public final class FrameKind {
     /// which is 1 for a response, the history ID, two positions and any entries. Needs cluster version 5.
     public static final byte LOG_OFFER = 27;
 
+    /// The operator's statement that the receiver has never run. Contains the number. Needs cluster version 5.
+    public static final byte FIRST_START = 28;
+
+    /// Response to that statement. Contains the number and the verdict, 1 byte.
+    public static final byte FIRST_START_IS = 29;
+
     /// Request of a member with an overdue keepalive. Contains the number, the milliseconds that the sender has waited
     /// for its disk, the index of its group (8 bytes each) and the v3 command. Needs cluster version 4.
     public static final byte KEEPALIVE = 32;

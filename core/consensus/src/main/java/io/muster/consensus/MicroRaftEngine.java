@@ -5,6 +5,7 @@ import io.microraft.RaftNode;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
 import io.muster.host.loop.Scheduler;
+import io.muster.keyspace.Command;
 import io.muster.storage.Halt;
 import io.muster.storage.LogPosition;
 import io.muster.storage.LogRecord;
@@ -16,7 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -282,6 +285,19 @@ public final class MicroRaftEngine implements RaftEngine {
     @Override
     public boolean completesQuorum() {
         return emptyLog.completesQuorum();
+    }
+
+    @Override
+    public void confirmFirstStart() {
+        store.setFirstStart();
+        emptyLog.confirmFirstStart();
+    }
+
+    @Override
+    public boolean hasUnapplied(Predicate<Command> wanted) {
+        return LongStream.rangeClosed(node.lastApplied() + 1, node.lastIndex())
+                .anyMatch(index -> node.operation(index) instanceof Operation.Batch batch
+                        && batch.takeCommands().stream().anyMatch(wanted));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.muster.consensus;
 
+import io.muster.keyspace.Command;
 import io.muster.storage.LogPosition;
 import io.muster.storage.LogRecord;
 import java.nio.ByteBuffer;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// The interface to the Raft engine. Unless stated otherwise, a method may be called from any thread, and only
@@ -116,6 +118,12 @@ public interface RaftEngine extends AutoCloseable {
     /// Whether this member votes and acknowledges what it stores. It does so before it [#counts] if it knows where its
     /// former log ended.
     boolean completesQuorum();
+
+    /// Saves that this member has never had another log, so it [#completesQuorum]. For the engine's thread.
+    void confirmFirstStart();
+
+    /// Whether such a command is in an entry that is not applied yet. For the engine's thread.
+    boolean hasUnapplied(Predicate<Command> wanted);
 
     /// The end of the log. For the engine's thread.
     LogPosition end();

@@ -21,6 +21,7 @@ import io.muster.keyspace.store.Counts;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.Survey;
 import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.member.cluster.FirstStartVerdict;
 import io.muster.member.cluster.JoinRules;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.Divergence;
@@ -213,6 +214,13 @@ public final class Member implements MemberView, AutoCloseable {
     @Override
     public CompletableFuture<CommandOutcome> checkLeave(long id) {
         return parts.members.checkLeave(id);
+    }
+
+    @Override
+    public CompletableFuture<FirstStartVerdict> confirmFirstStart(long id) {
+        CompletableFuture<FirstStartVerdict> verdict = new CompletableFuture<>();
+        parts.engine.execute(() -> parts.repairs.firstStart.confirm(id, verdict));
+        return verdict;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.MemberChange;
+import io.muster.member.cluster.FirstStartVerdict;
 import io.muster.member.cluster.JoinRules;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -33,6 +34,9 @@ public interface MemberAdministration extends MemberStatus {
 
     /// The outcome that [#leave] would have now for a present member. Changes nothing.
     CompletableFuture<CommandOutcome> checkLeave(long id);
+
+    /// Passes on the operator's statement that another member has never run. It needs no quorum.
+    CompletableFuture<FirstStartVerdict> confirmFirstStart(long id);
 
     /// Changes users, roles or whether access control is on.
     CompletableFuture<CommandOutcome> change(AccessChange change);

@@ -57,6 +57,7 @@ record MemberFrames(
                 case FrameKind.SEEN_VERSIONS, FrameKind.SEEN_VERSIONS_ARE -> seenVersions.receive(from, kind, frame);
                 case FrameKind.REPAIR -> repairs.received(from, RepairFrame.decode(frame));
                 case FrameKind.LOG_OFFER -> repairs.received(from, LogOffer.decode(frame));
+                case FrameKind.FIRST_START, FrameKind.FIRST_START_IS -> repairs.receivedFirstStart(from, kind, frame);
                 case FrameKind.KEEPALIVE, FrameKind.KEEPALIVE_APPLIED, FrameKind.KEEPALIVE_EXTENDED ->
                     v3.log().relay.receive(from, kind, frame);
                 default -> keyspace.receive(from, kind, frame);

@@ -207,6 +207,7 @@ final class MemberParts {
                 storage,
                 v3,
                 this.settings.checks().scanPause(),
+                histories::isListedAsStarted,
                 meters);
         links.discount(repairs.grants::isWaiting);
         this.figures = new PeerFigures(settings.peerPort().calling());

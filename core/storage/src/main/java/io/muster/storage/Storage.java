@@ -180,6 +180,11 @@ public final class Storage implements AutoCloseable {
         files.setLacking(lacking);
     }
 
+    /// Saves that the member has never had another log, see [MemberFiles#formerEnd].
+    public void setFirstStart() throws IOException {
+        files.setLacking(LogPosition.NONE);
+    }
+
     /// Saves how far the WAL is durable, so that no start takes a loss before that for a torn write.
     public void saveLogEnd() throws IOException {
         files.saveLogEnd(log.durableEnd());

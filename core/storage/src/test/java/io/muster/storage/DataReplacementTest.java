@@ -171,6 +171,85 @@ class DataReplacementTest {
         }
     }
 
+    @Test
+    void anIntactWalKeepsItsEndWithoutAnySnapshot() throws IOException {
+        try (Storage storage = fill()) {
+            storage.log().append(new LogRecord.Replaced(30, 2));
+            storage.log().append(new LogRecord.Entry(31, 3, new byte[] {1}));
+            storage.log().append(new LogRecord.Entry(32, 4, new byte[] {2}));
+            storage.log().append(new LogRecord.Truncated(32));
+            storage.log().flush();
+        }
+        assertThrows(DamagedData.class, () -> {
+            try (DataDir files = files()) {
+                open(files).close();
+            }
+        });
+        LogPosition end = new LogPosition(3, 31);
+        try (DataDir files = files()) {
+            IntactLog log = IntactLog.read(files, new FileDisk()).orElseThrow();
+            assertArrayEquals(
+                    new byte[] {1},
+                    log.after(new LogPosition(2, 30), 100).getLast().payload());
+            assertEquals(List.of(), log.after(new LogPosition(1, 30), 100));
+            DataReplacement.begin(files, new FileDisk(), "a snapshot is damaged", log);
+        }
+
+        assertRepaired();
+        assertEquals(Optional.of(end), formerEnd());
+        try (DataDir files = files()) {
+            assertEquals(
+                    end, IntactLog.read(files, new FileDisk()).orElseThrow().end());
+        }
+    }
+
+    @Test
+    void aDamagedWalHasNoEndAndVoidsAnEarlierOne() throws IOException {
+        fill().close();
+        flip(segment(1), 200);
+        try (DataDir files = files()) {
+            files.setLacking(new LogPosition(1, 3));
+            assertEquals(Optional.empty(), IntactLog.read(files, new FileDisk()));
+        }
+        beginRepair();
+
+        assertEquals(Optional.empty(), formerEnd());
+        try (DataDir files = files()) {
+            assertEquals(Optional.empty(), IntactLog.read(files, new FileDisk()));
+        }
+    }
+
+    @Test
+    void aDamagedEndIsUnknown() throws IOException {
+        fill().close();
+        try (DataDir files = files()) {
+            files.setLacking(new LogPosition(1, 20));
+        }
+        flip(member("lacking"), (int) Files.size(member("lacking")) - 3);
+
+        assertEquals(Optional.empty(), formerEnd());
+    }
+
+    // Release 0.3.0 keeps the content of the file when it begins a repair.
+    @Test
+    void aFirstStartDoesNotOutlastARepair() throws IOException {
+        try (Storage storage = fill()) {
+            storage.setFirstStart();
+        }
+        assertEquals(Optional.of(LogPosition.NONE), formerEnd());
+        byte[] statement = Files.readAllBytes(member("lacking"));
+        beginRepair();
+        Files.write(member("lacking"), statement);
+
+        assertEquals(Optional.empty(), formerEnd());
+    }
+
+    private Optional<LogPosition> formerEnd() {
+        try (Storage storage = open()) {
+            return storage.recovered().formerEnd();
+        }
+    }
+
     private void assertRepaired() throws IOException {
         for (int start = 0; start < 2; start++) {
             try (Storage storage = open()) {

@@ -99,6 +99,28 @@ class RepairTest {
     }
 
     @Test
+    void aMemberWithoutItsV3StoreGivesTheSurvivorItsLog() throws Exception {
+        startCluster(3);
+        members.get(2).close();
+        String value = putLargeV3Value();
+        Eventually.await("the value", () -> rangeAll(1).contains(value));
+        members.get(0).close();
+        members.get(1).close();
+        try (Stream<Path> files = Files.walk(file(1, "v3"))) {
+            for (Path table :
+                    files.filter(file -> file.toString().endsWith(".sst")).toList()) {
+                Files.delete(table);
+            }
+        }
+        members.set(2, start(2));
+        members.set(1, start(1));
+
+        awaitRepair(1);
+        Eventually.await(
+                "the value", () -> rangeAll(1).contains(value) && rangeAll(2).contains(value));
+    }
+
+    @Test
     void aDamagedMemberKeepsServingWhileTheQuorumNeedsIt() throws Exception {
         startCluster(3);
         members.get(2).close();

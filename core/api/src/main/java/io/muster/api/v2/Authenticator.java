@@ -79,13 +79,13 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
 
     @Override
     public void identify(Exchange exchange) {
-        Access users = exchange.route().audience() == Audience.KEY_USERS ? access.get() : administrators();
+        Access users = exchange.route().audience() == Audience.KEY_USERS ? access.get() : administrators(exchange);
         identify(users, exchange.request(), exchange.response(), exchange.callback(), exchange);
     }
 
     @Override
     public boolean isAdmin(Exchange exchange) {
-        Access now = administrators();
+        Access now = administrators(exchange);
         return !now.enabled()
                 || (exchange.caller() instanceof Caller.Known known
                         && user(known, now)
@@ -187,9 +187,14 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
         return user(known, access.get()).isPresent();
     }
 
-    private Access administrators() {
+    private Access administrators(Exchange exchange) {
         Access v2 = access.get();
-        return v2.enabled() ? v2 : v3Roots.get();
+        if (v2.enabled()) {
+            return v2;
+        }
+        Access roots = v3Roots.get();
+        // For this route, CatchUpGate has waited until the v3 store is as current as it gets without a quorum.
+        return FirstStartApi.serves(exchange) && V3Roots.UNKNOWN.equals(roots) ? Access.NONE : roots;
     }
 
     private CompletableFuture<Caller> caller(Access now, Request request, @Nullable String header) {

@@ -30,6 +30,10 @@ record CatchUpGate(MemberStores member, V3Roots v3, Authenticator authenticator,
 
     @Override
     public void identify(Exchange exchange) {
+        if (member.isPartial() && FirstStartApi.serves(exchange)) {
+            PlainText.send(503, FirstStartApi.NO_DATA + "\n", exchange.response(), exchange.callback());
+            return;
+        }
         boolean waits = member.isPartial()
                 ? exchange.route().audience() != Audience.ANYONE_IDENTIFIED
                 : isFirstV2Write(exchange);
@@ -75,11 +79,12 @@ record CatchUpGate(MemberStores member, V3Roots v3, Authenticator authenticator,
     }
 
     private void identifyWithV3(Exchange exchange) {
-        if (exchange.route().audience() != Audience.ADMIN || !V3Roots.UNKNOWN.equals(v3.get())) {
+        boolean local = FirstStartApi.serves(exchange);
+        if (!local && (exchange.route().audience() != Audience.ADMIN || !V3Roots.UNKNOWN.equals(v3.get()))) {
             authenticator.identify(exchange);
             return;
         }
-        var _ = v3.caughtUp()
+        var _ = (local ? v3.applied() : v3.caughtUp())
                 .thenAccept(current -> ClientConnector.runWhereServed(exchange.request(), () -> {
                     if (current) {
                         authenticator.identify(exchange);

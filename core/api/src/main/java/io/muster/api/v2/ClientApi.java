@@ -228,6 +228,7 @@ public final class ClientApi implements AutoCloseable {
                                 : Audience.ADMIN)
                 .addTo(membership);
         new LeaveApi(member).addTo(membership);
+        new FirstStartApi(member).addTo(membership);
         secret.ifPresent(given -> new RotationApi(member, given.file()).addTo(new MessageRoutes(routes, () -> true)));
         secret.ifPresent(given -> new CertificateApi(member, given, closeRevoked).addTo(membership));
         new DoctorApi(member, namesakes).addTo(routes);

@@ -49,6 +49,11 @@ public final class V3Roots implements Supplier<Access> {
         return matters() ? new Reader().linearize() : CompletableFuture.completedFuture(true);
     }
 
+    /// Waits until v3 auth is as current as this member's own log makes it, if it matters. False if the store fails.
+    CompletableFuture<Boolean> applied() {
+        return matters() ? new Reader().applied() : CompletableFuture.completedFuture(true);
+    }
+
     private boolean matters() {
         return member.v3InUse().isDone() && !member.access().enabled();
     }
@@ -63,6 +68,10 @@ public final class V3Roots implements Supplier<Access> {
 
         CompletableFuture<Boolean> linearize() {
             return log.linearize().thenApply(result -> result instanceof Result.Ok);
+        }
+
+        CompletableFuture<Boolean> applied() {
+            return log.applied().thenApply(result -> result instanceof Result.Ok);
         }
 
         Access access() {

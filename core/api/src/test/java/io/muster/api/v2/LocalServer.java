@@ -31,6 +31,7 @@ import io.muster.keyspace.store.Counts;
 import io.muster.keyspace.store.LocalKeyspace;
 import io.muster.keyspace.store.Survey;
 import io.muster.member.MemberView;
+import io.muster.member.cluster.FirstStartVerdict;
 import io.muster.member.cluster.JoinRules;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.Divergence;
@@ -236,6 +237,11 @@ public final class LocalServer implements AutoCloseable, MemberView {
     @Override
     public CompletableFuture<CommandOutcome> change(MemberChange change) {
         return CompletableFuture.completedFuture(local.apply(new Command.ChangeMembers(change, members(), false)));
+    }
+
+    @Override
+    public CompletableFuture<FirstStartVerdict> confirmFirstStart(long id) {
+        return CompletableFuture.completedFuture(FirstStartVerdict.UNKNOWN);
     }
 
     @Override

@@ -98,6 +98,13 @@ public final class ReplicatedV3 implements V3Log {
     }
 
     @Override
+    public CompletableFuture<Result<MvccState>> applied() {
+        CompletableFuture<Result<MvccState>> current = new CompletableFuture<>();
+        applier.await(error -> current.complete(error == null ? Result.of(state()) : error.result()));
+        return current;
+    }
+
+    @Override
     public MvccState state() {
         return applier.data().state();
     }

@@ -1,6 +1,7 @@
 package io.muster.member.doctor;
 
 import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.member.cluster.FirstStartProtocol;
 import io.muster.member.doctor.Examination.Observed;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Vitals;
@@ -12,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
+import java.util.stream.Collectors;
 
 /// The checks of one member.
 final class MemberChecks {
@@ -174,7 +176,9 @@ final class MemberChecks {
 
     private void progress(MemberFigures figures) {
         long lag = cluster.index() - figures.index();
-        if (lag > MAX_LAG
+        if (startsWithoutQuorum()) {
+            firstStart();
+        } else if (lag > MAX_LAG
                 || member.vitals().map(Vitals::lacksLog).orElse(false)
                 || (cluster.quorum() && member.info().name().isEmpty())) {
             warning(
@@ -193,6 +197,40 @@ final class MemberChecks {
         } else {
             warning("slow-disk", "reports that " + figures.trouble(), "find what else uses the disk with iostat -x 1");
         }
+    }
+
+    // An observer without data knows no member's name.
+    private boolean startsWithoutQuorum() {
+        return !cluster.quorum()
+                && cluster.index() > 0
+                && member.info().name().isEmpty()
+                && member.vitals().map(Vitals::lacksLog).orElse(false)
+                && !withData().isEmpty();
+    }
+
+    private void firstStart() {
+        if (cluster.voters().contains(member.info().id())) {
+            error(
+                    "first-start",
+                    "has started without data while the others have no quorum. It does not count, because a new member"
+                            + " cannot be told from one that has lost its disk",
+                    "start the other members. If this one has never run, you can instead run: etcdctl --endpoints "
+                            + withData() + " confirm-new " + member.info().hexId() + " --yes. Be sure: "
+                            + FirstStartProtocol.RISK);
+        } else {
+            error(
+                    "first-start",
+                    "was added, but does not count until a quorum of the present voters has made it a voter",
+                    "start the other members; if they are permanently lost, stop the survivors and run etcdctl recover");
+        }
+    }
+
+    private String withData() {
+        return cluster.members().stream()
+                .filter(each ->
+                        each.vitals().filter(vitals -> !vitals.lacksLog()).isPresent())
+                .flatMap(each -> each.info().clientUrls().stream().limit(1))
+                .collect(Collectors.joining(","));
     }
 
     private void address(Vitals vitals) {

@@ -96,6 +96,11 @@ public final class HistoryWatch {
         return strangers;
     }
 
+    /// Whether the state of any other member lists this one as started.
+    public boolean isListedAsStarted(long member) {
+        return claims().stream().anyMatch(claim -> claim.started().contains(member));
+    }
+
     /// Call often, once the engine has started.
     public void tick() {
         peers.keySet().removeAll(store.members().removed());

@@ -6,7 +6,7 @@ import io.muster.storage.DataSettings;
 public final class RepairAdvice {
     /// For a member that serves, or waits for its repair.
     public static final String WHILE_RUNNING = "the member repairs itself once the other members have a quorum"
-            + " without it. If they cannot have one, stop all members, and run etcdctl recover on a sound one, or"
+            + " without it, or with it if it cannot run and its WAL is intact. If they cannot have one, stop all members, and run etcdctl recover on a sound one, or"
             + " etcdctl recover --salvage on this one";
 
     private RepairAdvice() {}

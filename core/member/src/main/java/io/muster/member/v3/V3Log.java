@@ -65,6 +65,9 @@ public interface V3Log {
     /// otherwise as [#linearize].
     CompletableFuture<Result<MvccState>> caughtUp();
 
+    /// Completes once [#state] includes the entries that this member knows to be committed. It needs no quorum.
+    CompletableFuture<Result<MvccState>> applied();
+
     MvccState state();
 
     /// The v2 users of a snapshot that is being installed; otherwise null. The v3 store has its state first, so

@@ -64,6 +64,11 @@ final class MemberRecord {
         formerlyAcknowledged = promised;
     }
 
+    /// Whether the member has voted, or has had a log.
+    boolean hasTakenPart() {
+        return hasLog() || !votes.isEmpty() || repairedIn != null;
+    }
+
     boolean hasGrant() {
         return granted;
     }

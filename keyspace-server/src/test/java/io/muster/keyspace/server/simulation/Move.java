@@ -38,6 +38,7 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         RESTORE("member %d is restored from file %d"),
         FORCE_NEW_CLUSTER("member %d is started with --force-new-cluster"),
         DRILL("a copy of the disk of member %d is forced elsewhere, and grows to %d members with the options %d"),
+        CONFIRM_NEW("member %d is told that member %d has never run"),
         VERSION("member %d gets --max-cluster-version=%d for its next start"),
         THROTTLE("each link to member %d carries %d bytes a second"),
         NARROW("each link carries %d bytes a second"),

@@ -5,6 +5,7 @@ import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.member.MemberProbe;
+import io.muster.member.cluster.FirstStartVerdict;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,6 +42,7 @@ final class Operator {
                     case EMPTY -> !member.isUp() && !member.hasLeft() && keepsQuorumWithout(member);
                     case ROT, ROT_END, LOSE_SECTOR, ROT_V3 ->
                         mayDamage(member) && member.data().mayGet(move.kind());
+                    case CONFIRM_NEW -> member.isRunning() && mayConfirm(member, move.number(1));
                     case WIPE -> !member.isUp();
                     case RESTORE ->
                         !member.isUp() && world.founders().contains(member.id()) && files.containsKey(move.number(1));
@@ -63,6 +65,7 @@ final class Operator {
             case SAVE -> world.clients().backUp(member, file -> files.putIfAbsent(move.number(1), file));
             case EMPTY -> member.loseDisk();
             case ROT, ROT_END, LOSE_SECTOR, ROT_V3 -> member.spoilDisk(move);
+            case CONFIRM_NEW -> confirm(member, move.number(1));
             case WIPE -> wipe(member);
             case RESTORE -> restore(member, Objects.requireNonNull(files.get(move.number(1))));
             default -> startAlone(member);
@@ -133,6 +136,28 @@ final class Operator {
 
     private static boolean isMinority(Set<Long> some, Set<Long> all) {
         return all.stream().filter(some::contains).count() <= (all.size() - 1) / 2;
+    }
+
+    // The operator is wrong only where the member that is asked has the evidence.
+    private boolean mayConfirm(SimulatedMember via, long id) {
+        SimulatedMember subject = world.member(id);
+        return subject != null
+                && (!subject.hasRunOnAnotherDisk(via.history())
+                        || (via.hasLog()
+                                && via.applied() > via.history().origin().index()
+                                && via.member().members().stream()
+                                        .anyMatch(known -> known.id() == id
+                                                && !known.clientUrls().isEmpty())));
+    }
+
+    private void confirm(SimulatedMember via, long id) {
+        boolean wrong = Objects.requireNonNull(world.member(id)).hasRunOnAnotherDisk(via.history());
+        var _ = via.member().confirmFirstStart(id).thenAccept(verdict -> {
+            world.tell("the statement about member " + id + " ends with " + verdict);
+            if (wrong && verdict == FirstStartVerdict.CONFIRMED) {
+                world.found("member " + id + " counts as new, although member " + via.id() + " knows that it has run");
+            }
+        });
     }
 
     private boolean mayRemove(SimulatedMember via, long id) {

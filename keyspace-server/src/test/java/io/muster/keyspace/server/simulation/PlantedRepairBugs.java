@@ -66,6 +66,10 @@ final class PlantedRepairBugs {
                                         MethodTypeDesc.of(ConstantDescs.CD_boolean))
                                 .ireturn())),
                 bug(
+                        "unchecked-first-start",
+                        "A member that has lost its disk is confirmed as new, although the others list it as started.",
+                        Mutation.returns("member.repair.FirstStart", "hasRun", 0)),
+                bug(
                         "kept-grant",
                         "A repaired member does not return its grant.",
                         Mutation.returns("member.repair.RepairRequests", "endRepair", 0)));

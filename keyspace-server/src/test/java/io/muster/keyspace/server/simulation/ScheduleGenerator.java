@@ -163,6 +163,7 @@ final class ScheduleGenerator {
             moves.add(Move.of(moment(millis), Kind.HEAP, member(), 100 + random.nextInt(600)));
         }
         moves.addAll(LinkMoves.generate(random, members, moves, () -> moment(millis)));
+        moves.addAll(FirstStartMoves.generate(random, members, millis));
     }
 
     // Other faults then strike while urgent frames overtake an entry.

@@ -23,8 +23,10 @@ import io.muster.storage.Retention;
 import io.muster.storage.UnusableDataDir;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,7 @@ final class SimulatedMember {
     private final List<MemberInfo> met;
     private final RandomGenerator random;
     private final SimulatedHeap heap = new SimulatedHeap(this::keyBytes);
+    private final Set<SimulatedHistory> ranOnAnotherDisk = new HashSet<>();
     private MemberData data;
     private @Nullable SimulatedProcess process;
     private @Nullable Running running;
@@ -264,9 +267,17 @@ final class SimulatedMember {
         }
     }
 
+    /// Whether it has had a log or has voted in this history, on a disk that it has lost since.
+    boolean hasRunOnAnotherDisk(SimulatedHistory history) {
+        return ranOnAnotherDisk.contains(history);
+    }
+
     /// Replaces the disk by an empty one.
     void loseDisk() {
         losePower();
+        if (data.record().hasTakenPart()) {
+            ranOnAnotherDisk.addAll(world.histories().all());
+        }
         data = newData();
         world.histories().diskLost(id());
         forcedWith = 0;

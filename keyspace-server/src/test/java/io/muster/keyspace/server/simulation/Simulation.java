@@ -126,7 +126,8 @@ final class Simulation {
                     ROT_V3,
                     WIPE,
                     RESTORE,
-                    FORCE_NEW_CLUSTER -> {
+                    FORCE_NEW_CLUSTER,
+                    CONFIRM_NEW -> {
                 SimulatedMember member = world.member(move.number(0));
                 if (member != null) {
                     operator.perform(move, member);

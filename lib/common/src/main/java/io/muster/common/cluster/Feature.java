@@ -31,6 +31,7 @@ public enum Feature {
     // These concern only one link, so they follow the version that its peer announces, not the cluster's.
     ANNOUNCED_PAUSES(4),
     APPLY_DELAY_REPORTS(4),
+    FIRST_START(5),
     KEEPALIVE_RELAY(4),
     LINK_PINGS(4),
     /// Earlier releases lack the `MessageInbox`, so a slow disk would fsync each request.

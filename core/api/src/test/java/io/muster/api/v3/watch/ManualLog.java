@@ -72,6 +72,11 @@ public final class ManualLog implements V3Log {
     }
 
     @Override
+    public CompletableFuture<Result<MvccState>> applied() {
+        return caughtUp();
+    }
+
+    @Override
     public CompletableFuture<Result<MvccState>> caughtUp() {
         return CompletableFuture.completedFuture(Result.of(state()));
     }
