@@ -364,9 +364,14 @@ public final class Member implements MemberView, AutoCloseable {
         return parts.history.heldId();
     }
 
-    /// Whether it started without data and does not count for a quorum yet.
+    /// Whether it started without data and does not count for a quorum yet, or still fetches the copy for its repair.
     public boolean lacksLog() {
-        return !parts.engine.completesQuorum();
+        boolean repaired = parts.storage
+                .recovered()
+                .formerEnd()
+                .filter(end -> end.index() > 0)
+                .isPresent();
+        return !(repaired ? parts.engine.counts() : parts.engine.completesQuorum());
     }
 
     /// The warning about a cluster that runs from a copy of a member's data directory.
