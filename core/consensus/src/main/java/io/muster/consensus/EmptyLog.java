@@ -203,7 +203,7 @@ final class EmptyLog {
         if (!logged && formerEnd == null) {
             logged = true;
             LOG.warn(
-                    "{}. It counts for no majority until the others have committed a write without it. If they need it for a quorum and it has never run, state that with etcdctl confirm-new {}; etcdctl doctor prints the whole command",
+                    "{}. It counts for no majority until the others have committed a write without it. If they need it for a quorum and it has never run, state that at one of them: etcdctl --endpoints CLIENT-URL confirm-new {}",
                     restarted
                             ? "this member was stopped before it had received all of the log"
                             : "this member has no log, but other members have one: it is new, or has lost its data",

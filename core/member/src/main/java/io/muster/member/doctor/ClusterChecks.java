@@ -57,8 +57,18 @@ final class ClusterChecks {
                             + needed + " must agree on a leader",
                     reachable >= needed
                             ? remedyWithAQuorumReachable(voters)
-                            : "start the other members. If their addresses have changed: etcdctl readdress --data-dir DIR NAME=URL,... on each. If they are permanently lost, stop the survivors and run: etcdctl recover --data-dir DIR");
+                            : "start the other members. " + hintForNewMembers(voters)
+                                    + "If their addresses have changed: etcdctl readdress --data-dir DIR NAME=URL,... on each. If they are permanently lost, stop the survivors and run: etcdctl recover --data-dir DIR");
         }
+    }
+
+    // Only an observer with the data can tell whether that member has published itself.
+    private static String hintForNewMembers(List<Observed> voters) {
+        return voters.stream()
+                        .anyMatch(each -> each.vitals().map(Vitals::lacksLog).orElse(false))
+                ? "If the one without data has never run, etcdctl doctor at a member with data prints a command that"
+                        + " makes it count. "
+                : "";
     }
 
     private void size() {
