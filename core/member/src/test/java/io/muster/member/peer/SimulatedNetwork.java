@@ -136,15 +136,18 @@ public final class SimulatedNetwork {
     /// Whether the injected faults let two members exchange frames. A connection whose packets a firewall drops
     /// prevents that until its timeout, because its dialer cannot tell it from a slow one.
     public boolean connects(long one, long other) {
-        if (awaitsTimeout(one, other) || awaitsTimeout(other, one)) {
-            return false;
-        }
+        return canConnect(one, other) && !awaitsTimeout(one, other) && !awaitsTimeout(other, one);
+    }
+
+    /// Whether two members can exchange frames once such connections have timed out.
+    public boolean canConnect(long one, long other) {
         return (supportsOneWay(one) && supportsOneWay(other))
                 ? mayDial(one, other) || mayDial(other, one)
                 : mayDial(one, other) && mayDial(other, one);
     }
 
-    private boolean awaitsTimeout(long from, long to) {
+    /// Whether a member holds a connection whose packets a firewall drops.
+    public boolean awaitsTimeout(long from, long to) {
         Links links = at(from);
         return links != null && Boolean.TRUE.equals(firewallBetween(from, to)) && links.dialled.containsKey(to);
     }

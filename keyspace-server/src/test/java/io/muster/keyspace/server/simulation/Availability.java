@@ -26,6 +26,8 @@ final class Availability {
     // A damaged member waits for a grant before it concludes that the others have no leader. It waits twice if
     // it first tries its old files, and cannot start on them.
     private static final int TIMEOUTS_FOR_REPAIR = 5;
+    // A connection whose packets are dropped looks like a slow one until its own timeout.
+    private static final int TIMEOUTS_FOR_DEAD_CONNECTION = 3;
     private static final int ENTRIES_PER_ROUND_TRIP = 1_000;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -101,7 +103,11 @@ final class Availability {
             boolean slow = up.stream().anyMatch(member -> member.isStalled(TIMEOUT_NANOS / 2));
             boolean damaged =
                     quorum.members().stream().anyMatch(member -> member.data().isSpoiled());
-            this.faultTimeouts = (slow ? TIMEOUTS_FOR_SLOW_DISK : 0) + (damaged ? TIMEOUTS_FOR_REPAIR : 0);
+            boolean dropped = up.stream()
+                    .anyMatch(from -> up.stream().anyMatch(to -> world.network().awaitsTimeout(from.id(), to.id())));
+            this.faultTimeouts = (dropped ? TIMEOUTS_FOR_DEAD_CONNECTION : 0)
+                    + (slow ? TIMEOUTS_FOR_SLOW_DISK : 0)
+                    + (damaged ? TIMEOUTS_FOR_REPAIR : 0);
         }
 
         /// Returns false when another fault has struck meanwhile.
@@ -186,7 +192,7 @@ final class Availability {
             long slowest = 0;
             for (SimulatedMember one : quorum.members()) {
                 for (SimulatedMember other : up) {
-                    if (one == other || world.network().connects(one.id(), other.id())) {
+                    if (one == other || world.network().canConnect(one.id(), other.id())) {
                         long link = world.network()
                                 .roundTripNanos(
                                         one.id(),

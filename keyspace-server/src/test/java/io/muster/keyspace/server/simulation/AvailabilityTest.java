@@ -13,6 +13,7 @@ class AvailabilityTest {
     @CsvSource(delimiter = '|', textBlock = """
             3 | true  | 3000 latency 100; 3000 kill 0
             5 | true  | 3000 isolate 0 1
+            3 | true  | 3000 close-port 2 1; 3000 kill 3
             3 | true  | 3000 pause 0 4000
             3 | true  | 3000 kill 1; 3000 empty 1; 3000 start 1; 7000 kill 2
             3 | true  | 3000 call 1 1; 3100 call 1 2; 3200 call 1 3; 5000 kill 2; 5000 rot-v3 2 3; 5000 kill 1; 5100 start 2

@@ -141,7 +141,7 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
         for (SimulatedMember one : members) {
             for (SimulatedMember other : members) {
                 if (one.id() < other.id()
-                        && !(world.network().connects(one.id(), other.id())
+                        && !(world.network().canConnect(one.id(), other.id())
                                 && world.network().roundTripNanos(one.id(), other.id(), 0) <= ROUND_TRIP_NANOS_MAX)) {
                     return false;
                 }
