@@ -17,8 +17,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.LongPredicate;
 
-/// A running member's tasks for damaged or missing data: its own checks and requests, and its responses to other
-// members.
+/// A running member's tasks for damaged or missing data: its own checks and requests, and its responses to
+/// other members.
 final class RepairTasks {
     final RepairArbiter grants;
     final FirstStart firstStart;
