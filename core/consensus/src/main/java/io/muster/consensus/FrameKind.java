@@ -111,11 +111,12 @@ public final class FrameKind {
     /// room again. Needs cluster version 5.
     public static final byte MEMORY_REPORT = 62;
 
-    /// What one end of a connection states about its process and its use of the connection. Needs cluster version 5.
+    /// What one end of a connection states about its process and its use of the connection. Needs cluster
+    /// version 5.
     public static final byte INTRODUCTION = 50;
 
-    /// Request that would use peer HTTP if the receiver could be dialled. Contains the number, the subject (1 byte)
-    /// and a text. Needs cluster version 5.
+    /// Request that would use peer HTTP if the receiver could be dialled. Contains the number, the subject
+    /// (1 byte) and a text. Needs cluster version 5.
     public static final byte CALL = 51;
 
     /// Response to [#CALL], with the same parts. Its text is empty if the sender has none.

@@ -15,8 +15,8 @@ public interface FrameReceiver {
     /// @throws IllegalArgumentException when the frame is malformed; the link is then closed
     void onFrame(long from, ByteBuffer frame);
 
-    /// The receiver for a connection on which a member begins to send all its frames. It gets only that connection's
-    /// frames and greetings.
+    /// The receiver for a connection on which a member begins to send all its frames. It gets only that
+    /// connection's frames and greetings.
     default FrameReceiver forConnection() {
         return this;
     }

@@ -7,13 +7,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// What one end of a connection states about itself, before its other frames and after each change. The dialer
-/// begins, if the other end has announced `Feature.SINGLE_CONNECTION`.
+/// What one end of a connection states about itself, before its other frames and after each change. The
+/// dialer begins, if the other end has announced `Feature.SINGLE_CONNECTION`.
 ///
-/// @param process a random number that tells the sender's process from others with the same member ID; never 0
+/// @param process a random number that tells the sender's process from others with the same member ID; never
+///     0
 /// @param version the highest cluster version that it supports
-/// @param turn 0 while it sends only urgent frames on this connection. Otherwise it sends all frames here, and they
-///     follow those of its lower turns
+/// @param turn 0 while it sends only urgent frames on this connection. Otherwise it sends all frames here,
+///     and they follow those of its lower turns
 /// @param finished the receiver's last turn on this connection of which all frames have arrived
 /// @param takesAll whether it accepts more than urgent frames on this connection
 /// @param gone whether the receiver has been removed from the cluster permanently

@@ -57,8 +57,8 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
         return peers.isGone(hello);
     }
 
-    /// Handles the first frame on a link that counts as the member's, and closes its previous link. The member may
-    /// have been unable to report that it gave up that link.
+    /// Handles the first frame on a link that counts as the member's, and closes its previous link. The
+    /// member may have been unable to report that it gave up that link.
     void speaks(long from, InboundLink link) {
         InboundLink before = speaking.put(from, link);
         if (before != null) {

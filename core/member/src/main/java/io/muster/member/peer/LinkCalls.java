@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The requests of peer HTTP that members send each other, as frames, for a member that cannot be dialled. May be used
-/// from any thread.
+/// The requests of peer HTTP that members send each other, as frames, for a member that cannot be dialled.
+/// May be used from any thread.
 final class LinkCalls {
     static final byte FIGURES = 1;
     static final byte SIDE = 2;

@@ -15,8 +15,8 @@ import tlschannel.WouldBlockException;
 /// The byte stream of a link, plain or with TLS. It does not block, and one thread may read while another
 /// writes.
 sealed interface LinkChannel {
-    /// The most bytes for one write. The JDK copies all remaining bytes to native memory for each, however few the
-    /// socket accepts. It reuses that memory only for small writes.
+    /// The most bytes for one write. The JDK copies all remaining bytes to native memory for each, however
+    /// few the socket accepts. It reuses that memory only for small writes.
     int SLICE_BYTES = 128 << 10;
 
     /// Writes as many bytes as the connection accepts at once, and returns their number.

@@ -5,8 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Selector;
 import java.time.Duration;
 
-/// The writer of one connection of an [OutboundLink]. A sender writes to the socket itself, which saves a thread switch
-/// per frame, and leaves the rest to the link's thread. Frames wait until [#begin]. May be used from any thread.
+/// The writer of one connection of an [OutboundLink]. A sender writes to the socket itself, which saves a
+/// thread switch per frame, and leaves the rest to the link's thread. Frames wait until [#begin]. May be
+/// used from any thread.
 final class LinkWriter implements Wire {
     private final LinkChannel channel;
     private final Selector selector;

@@ -5,8 +5,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Decides which connections lead to a member, when several processes use its ID. A copy of a data directory has all
-/// of the member's data and credentials, so only the address tells them apart. The evidence is, strongest first:
+/// Decides which connections lead to a member, when several processes use its ID. A copy of a data directory
+/// has all of the member's data and credentials, so only the address tells them apart. The evidence is,
+/// strongest first:
 ///
 /// 1. The process responded when this member dialled a listed URL.
 /// 2. It has called, and its [Residence] names a listed URL.

@@ -22,11 +22,11 @@ import org.slf4j.LoggerFactory;
 
 /// The connection that this member opens to one other member. It is opened again whenever it breaks.
 ///
-/// The link's own thread connects, writes the bytes that the socket did not accept at once ([LinkWriter]), and reads
-/// the return path. It also detects that the other side has closed the connection, or has not acknowledged anything for
-/// too long ([LinkAcknowledgements]). A frame is sent at most once: waiting frames are dropped when the connection
-/// breaks, and Raft sends its requests again. When the cluster secret is rotated, the connection is replaced without a
-/// loss of this member's frames.
+/// The link's own thread connects, writes the bytes that the socket did not accept at once ([LinkWriter]),
+/// and reads the return path. It also detects that the other side has closed the connection, or has not
+/// acknowledged anything for too long ([LinkAcknowledgements]). A frame is sent at most once: waiting frames
+/// are dropped when the connection breaks, and Raft sends its requests again. When the cluster secret is
+/// rotated, the connection is replaced without a loss of this member's frames.
 final class OutboundLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OutboundLink.class);
     private static final long FIRST_PAUSE_MILLIS = 20;

@@ -3,8 +3,8 @@ package io.muster.member.peer;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// One connection with a member, whoever opened it. Its transport reports to the [PeerRoute] through the methods. The
-/// fields belong to that route.
+/// One connection with a member, whoever opened it. Its transport reports to the [PeerRoute] through the
+/// methods. The fields belong to that route.
 final class PeerConnection {
     private final PeerRoute route;
     final Wire wire;

@@ -52,8 +52,8 @@ public interface PeerLinks extends AutoCloseable {
         return List.of();
     }
 
-    /// Asks a member for its figures over the link, because peer HTTP does not reach one that [#isOneWay]. Completes
-    /// within a few seconds; empty without a response.
+    /// Asks a member for its figures over the link, because peer HTTP does not reach one that [#isOneWay].
+    /// Completes within a few seconds; empty without a response.
     default CompletableFuture<Optional<MemberFigures>> figuresOf(long member) {
         return CompletableFuture.completedFuture(Optional.empty());
     }

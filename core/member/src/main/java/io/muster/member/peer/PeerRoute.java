@@ -12,14 +12,15 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The way of frames to and from one member, over whichever connections there are. It knows no sockets and no clock.
+/// The way of frames to and from one member, over whichever connections there are. It knows no sockets and
+/// no clock.
 ///
-/// Frames take the connection that this member has dialled, and urgent ones the return path of the member's call.
-/// Either connection alone carries everything. Only those that [ListedProcess] accepts count.
+/// Frames take the connection that this member has dialled, and urgent ones the return path of the member's
+/// call. Either connection alone carries everything. Only those that [ListedProcess] accepts count.
 ///
-/// Frames keep their order when the connection changes. Each change begins a higher turn ([Introduction]), and the
-/// receiver drops what arrives of a lower one. If the former connection still works, nothing is lost: frames wait
-/// until the receiver has confirmed the end of its turn.
+/// Frames keep their order when the connection changes. Each change begins a higher turn ([Introduction]),
+/// and the receiver drops what arrives of a lower one. If the former connection still works, nothing is
+/// lost: frames wait until the receiver has confirmed the end of its turn.
 ///
 /// May be used from any thread. The lock for receiving is taken before that for sending.
 final class PeerRoute {
@@ -141,7 +142,8 @@ final class PeerRoute {
         }
     }
 
-    /// Applies changes of the member list, and sends those of this member's statements. Call about twice a second.
+    /// Applies changes of the member list, and sends those of this member's statements. Call about twice a
+    /// second.
     void refresh() {
         change(() -> {});
     }

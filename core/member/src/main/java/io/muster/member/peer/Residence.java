@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The evidence that this process is the one at its member's peer URL, for members that cannot dial that URL.
+/// The evidence that this process is the one at its member's peer URL, for members that cannot dial that
+/// URL.
 ///
-/// Flags are no evidence: a copy of the data directory may be started with the same ones. So the member records where
-/// it runs at its first start, and whenever another member reaches it at a URL. A copy inherits the record, but its
-/// files or its machine's addresses differ, so it claims nothing until it is reached itself. The listen addresses
-/// are left out, because a relay may be in front of them.
+/// Flags are no evidence: a copy of the data directory may be started with the same ones. So the member
+/// records where it runs at its first start, and whenever another member reaches it at a URL. A copy
+/// inherits the record, but its files or its machine's addresses differ, so it claims nothing until it is
+/// reached itself. The listen addresses are left out, because a relay may be in front of them.
 ///
 /// May be used from any thread.
 public final class Residence {
@@ -61,7 +62,8 @@ public final class Residence {
     /// Reads the record. A member that cannot is still usable wherever it can be dialled.
     ///
     /// @param advertised the peer URLs of the member's configuration
-    /// @param isNew whether no process has voted or stored entries in these files, so that no original can exist
+    /// @param isNew whether no process has voted or stored entries in these files, so that no original can
+    ///     exist
     /// @param addresses gives the IP addresses of this machine
     public static Residence open(
             ResidenceFile file, List<String> advertised, boolean isNew, Supplier<List<String>> addresses) {
@@ -84,7 +86,8 @@ public final class Residence {
 
     /// The peer URLs that are known to lead to this process; empty if it may be a copy.
     ///
-    /// @param source this machine's IP address on the connection that carries the claim; empty for a Unix socket
+    /// @param source this machine's IP address on the connection that carries the claim; empty for a Unix
+    ///     socket
     List<String> urls(String source) {
         Stay known = stay;
         return known != null && isSameMachine(known, source) ? known.urls : List.of();

@@ -4,9 +4,9 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// The reader of what a [ReturnWriter] sends on one connection of an [OutboundLink]: acknowledgements of one byte, and
-/// frames once they have been invited. A frame starts with a zero, the highest byte of its length, or follows a
-/// [#LONG_FRAME]. No acknowledgement is either. For the link's thread.
+/// The reader of what a [ReturnWriter] sends on one connection of an [OutboundLink]: acknowledgements of one
+/// byte, and frames once they have been invited. A frame starts with a zero, the highest byte of its length,
+/// or follows a [#LONG_FRAME]. No acknowledgement is either. For the link's thread.
 final class ReturnReader {
     static final byte LONG_FRAME = 1;
     static final int SHORT_FRAME_MAX = (1 << 24) - 1;
@@ -27,8 +27,9 @@ final class ReturnReader {
         this.connection = connection;
     }
 
-    /// Reads what has arrived. Returns whether it shows that the other side receives data. While that side sends all
-    /// its frames here, any byte does: acknowledgements may wait behind them, and it stops if it hears nothing.
+    /// Reads what has arrived. Returns whether it shows that the other side receives data. While that side
+    /// sends all its frames here, any byte does: acknowledgements may wait behind them, and it stops if it
+    /// hears nothing.
     ///
     /// @throws IllegalArgumentException when a frame is malformed
     boolean read() throws IOException {
@@ -55,7 +56,8 @@ final class ReturnReader {
         return acknowledged;
     }
 
-    /// Whether to call [#read] again without waiting, because the selector cannot tell what TLS has buffered.
+    /// Whether to call [#read] again without waiting, because the selector cannot tell what TLS has
+    /// buffered.
     boolean hasMore() {
         return more;
     }

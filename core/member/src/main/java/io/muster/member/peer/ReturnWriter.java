@@ -6,9 +6,9 @@ import java.util.List;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.util.IteratingCallback;
 
-/// The writer of an [InboundLink]'s return path, which carries acknowledgements and frames to a [ReturnReader]. While
-/// this member can dial the other one, nothing large is sent here, so no buffer on the way holds up urgent frames. May
-/// be used from any thread, and never blocks.
+/// The writer of an [InboundLink]'s return path, which carries acknowledgements and frames to a
+/// [ReturnReader]. While this member can dial the other one, nothing large is sent here, so no buffer on the
+/// way holds up urgent frames. May be used from any thread, and never blocks.
 final class ReturnWriter implements Wire {
     private final EndPoint endPoint;
     private final Flusher flusher = new Flusher();

@@ -221,7 +221,8 @@ public final class SocketLinks implements PeerLinks {
         return link == null ? null : link.route.called(back, source);
     }
 
-    /// Does the periodic work for a member that has called, because the thread that dials it may be waiting to connect.
+    /// Does the periodic work for a member that has called, because the thread that dials it may be waiting
+    /// to connect.
     void look(long from) {
         Link link = links.get(from);
         if (link != null) {

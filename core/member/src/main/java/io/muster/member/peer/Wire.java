@@ -2,7 +2,8 @@ package io.muster.member.peer;
 
 import java.nio.ByteBuffer;
 
-/// This member's sending end of one connection. No method blocks, or calls its [PeerRoute] before it returns.
+/// This member's sending end of one connection. No method blocks, or calls its [PeerRoute] before it
+/// returns.
 interface Wire {
     /// A frame's place among those that wait to be sent.
     enum Order {

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// The network between members in a simulated world. As with TCP, frames arrive in order or not at all,
-/// lost packets cost time, and a connection breaks when nothing gets through for a while. What is sent on which
+/// The network between members in a simulated world. As with TCP, frames arrive in order or not at all, lost
+/// packets cost time, and a connection breaks when nothing gets through for a while. What is sent on which
 /// connection, and which process counts as a member, is decided by the [PeerRoute]s of production.
 ///
 /// Faults name machines. A member's own machine has the member's ID.
@@ -133,8 +133,8 @@ public final class SimulatedNetwork {
         bytesASecond.clear();
     }
 
-    /// Whether the injected faults let two members exchange frames. A connection whose packets a firewall drops
-    /// prevents that until its timeout, because its dialer cannot tell it from a slow one.
+    /// Whether the injected faults let two members exchange frames. A connection whose packets a firewall
+    /// drops prevents that until its timeout, because its dialer cannot tell it from a slow one.
     public boolean connects(long one, long other) {
         return canConnect(one, other) && !awaitsTimeout(one, other) && !awaitsTimeout(other, one);
     }
@@ -426,8 +426,8 @@ public final class SimulatedNetwork {
         }
     }
 
-    /// One end of a connection, with the frames that it has sent. The buffers on the way take all of them at once, so
-    /// none overtakes another.
+    /// One end of a connection, with the frames that it has sent. The buffers on the way take all of them at
+    /// once, so none overtakes another.
     private final class End implements Wire {
         private final Connection whole;
         private final Links links;

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Copies of members' disks that run at other addresses until the end, and the check that none takes part in its
-/// original's place. The copy of member N runs on machine 100 + N, which other faults can name.
+/// Copies of members' disks that run at other addresses until the end, and the check that none takes part in
+/// its original's place. The copy of member N runs on machine 100 + N, which other faults can name.
 final class Clones {
     private static final int FIRST_MACHINE = 100;
 

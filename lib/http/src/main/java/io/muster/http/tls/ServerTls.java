@@ -229,8 +229,8 @@ public final class ServerTls {
         }
     }
 
-    /// Checks the server of a connection that this process has opened, as a client of this listener would be checked.
-    /// May wait for DNS lookups.
+    /// Checks the server of a connection that this process has opened, as a client of this listener would be
+    /// checked. May wait for DNS lookups.
     ///
     /// @throws CertificateException with the reason why such a client would be rejected
     public void verifyAsClient(SSLSession session, SocketAddress remote) throws CertificateException {
