@@ -107,6 +107,7 @@ public final class MembershipTasks {
                 engine,
                 links,
                 () -> known.members().stream().map(MemberInfo::id).toList(),
+                () -> !keyspace.isFull(),
                 2 * election.toNanos(),
                 setup.scheduler());
         this.absences = new Absences(initial.self().id(), engine, links, election, setup.scheduler());

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -26,6 +27,7 @@ public final class RollCall {
     private final RaftEngine engine;
     private final Outbox outbox;
     private final Supplier<List<Long>> members;
+    private final BooleanSupplier takesEntries;
     private final long timeoutNanos;
     private final Scheduler scheduler;
     private final Map<Long, Call<?>> calls = new ConcurrentSkipListMap<>();
@@ -55,17 +57,20 @@ public final class RollCall {
     }
 
     /// @param members the IDs of the members to ask
+    /// @param takesEntries false while this member only responds to heartbeats
     RollCall(
             long self,
             RaftEngine engine,
             Outbox outbox,
             Supplier<List<Long>> members,
+            BooleanSupplier takesEntries,
             long timeoutNanos,
             Scheduler scheduler) {
         this.self = self;
         this.engine = engine;
         this.outbox = outbox;
         this.members = members;
+        this.takesEntries = takesEntries;
         this.timeoutNanos = timeoutNanos;
         this.scheduler = scheduler;
     }
@@ -151,6 +156,7 @@ public final class RollCall {
 
     private boolean isActive() {
         return engine.counts()
+                && takesEntries.getAsBoolean()
                 && engine.status().leaderId() != 0
                 && engine.diskWait().compareTo(STALL) < 0;
     }

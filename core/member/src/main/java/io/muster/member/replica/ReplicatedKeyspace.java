@@ -76,6 +76,11 @@ public final class ReplicatedKeyspace implements Keyspace {
         memory = memoryQuorum;
     }
 
+    /// Whether this member has stopped following the log for lack of memory.
+    public boolean isFull() {
+        return memory != null && memory.hasStopped();
+    }
+
     /// Fails all further writes and linearizable reads; null ends that.
     public void fence(@Nullable Failure failure) {
         fence = failure;
