@@ -268,12 +268,12 @@ final class MemberParts {
         checks.start(election.multipliedBy(3));
     }
 
-    // A member without peers records nothing until one dials it.
+    // A member without peers records nothing until one dials it. The engine has taken over the recovered entries.
     private Residence residence(Machine machine) {
         Storage.Recovered found = storage.recovered();
         boolean isNew = membership.members().size() > 1
                 && !found.lacking()
-                && found.entries().isEmpty()
+                && engine.lastIndex() == found.entriesAfter()
                 && found.entriesAfter() <= SnapshotMeta.RESTORED_INDEX
                 && found.votes().stream().allMatch(vote -> vote.votedFor() == 0);
         return Residence.open(

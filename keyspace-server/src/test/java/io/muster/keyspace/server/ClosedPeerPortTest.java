@@ -56,6 +56,35 @@ class ClosedPeerPortTest {
         }
     }
 
+    /// Such data has no record of where it ran. The member starts late, so it has neither a vote nor a snapshot.
+    @Test
+    void aCopyOfAnEarlierReleasesDataDoesNotTakePart(@TempDir Path root) throws Exception {
+        try (Servers servers = new Servers(root)) {
+            Place first = servers.place("first");
+            Place second = servers.place("second");
+            Place third = servers.place("third");
+            String cluster = "--initial-cluster=" + String.join(",", first.listed(), second.listed(), third.listed());
+            String listen = "--listen-peer-urls=http://127.0.0.1:" + Ports.free();
+            KeyspaceServer one = servers.start(first, cluster);
+            var _ = servers.start(second, cluster);
+            Eventually.await("a leader", () -> servers.put(first, "/a", "1") < 300);
+            KeyspaceServer three = servers.start(third, cluster, listen);
+            long id = three.self().id();
+            Eventually.await("a write", () -> servers.put(third, "/a", "2") < 300);
+            Eventually.await("its log", () -> !Files.exists(third.dataDir().resolve("member/lacking")));
+            three.close();
+            Eventually.await("its stop", () -> one.view().caller(id).address().isEmpty());
+            Files.delete(third.dataDir().resolve("member/residence"));
+
+            copy(third.dataDir(), root.resolve("copy"));
+            var _ = servers.start(third.withData(root.resolve("copy")), cluster, listen);
+
+            Eventually.await(
+                    "the copy's call", () -> !one.view().caller(id).address().isEmpty());
+            assertFalse(one.view().isConnected(id));
+        }
+    }
+
     private static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
