@@ -27,6 +27,8 @@ final class MemberRecord {
 
     // A leader may write its last entries after it has stepped down.
     private long lastLedTerm;
+    // The last term in which it has started, known a leader or asked for pre-votes.
+    private long consultedTerm;
     private long groupIndex;
     private LogRecord.Vote vote = new LogRecord.Vote(0, 0);
 
@@ -139,10 +141,15 @@ final class MemberRecord {
         compared = Math.min(log.snapshotIndex(), history().log().last());
         ledTerm = 0;
         lastLedTerm = 0;
+        consultedTerm = log.term();
         if (log.lastIndex() < acknowledged) {
             throw new Violation("member " + id + " has only entries up to " + log.lastIndex()
                     + ", and had acknowledged those up to " + acknowledged);
         }
+    }
+
+    void asksForPreVotes(LogProbe log) {
+        consultedTerm = log.term();
     }
 
     /// It has said this to another member.
@@ -289,6 +296,9 @@ final class MemberRecord {
 
     /// Compares it with the other members.
     void compare(LogProbe log) {
+        if (log.leader() != 0) {
+            consultedTerm = log.term();
+        }
         compareVote(log);
         if (log.isLeader()) {
             announceEntries(log);
@@ -345,6 +355,10 @@ final class MemberRecord {
         }
         if (candidate == id && !log.voters().contains(id)) {
             throw new Violation("member " + id + " wants to lead term " + term + " and is no voter");
+        }
+        // A leader that hands over asks for one election without a pre-vote, possibly in its first message.
+        if (candidate == id && term > consultedTerm + 2 && log.voters().size() > 1) {
+            throw new Violation("member " + id + " repeats its election up to term " + term + " without a pre-vote");
         }
         world.tell("member " + id + " votes for member " + candidate + " in term " + term);
         Long onThisDisk = votes.put(term, candidate);

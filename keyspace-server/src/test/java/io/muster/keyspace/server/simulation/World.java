@@ -1,8 +1,10 @@
 package io.muster.keyspace.server.simulation;
 
+import io.muster.consensus.FrameProbe;
 import io.muster.consensus.Promise;
 import io.muster.host.loop.Timeline;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.member.MemberProbe;
 import io.muster.member.peer.SimulatedNetwork;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -149,6 +151,9 @@ final class World {
         Promise promise = Promise.in(frame);
         if (promising != null && promise != null) {
             promising.promised(promise);
+        }
+        if (promising != null && promising.isRunning() && FrameProbe.isPreVoteRequest(frame)) {
+            promising.data().record().asksForPreVotes(MemberProbe.logOf(promising.member()));
         }
     }
 
