@@ -4,8 +4,10 @@ import io.microraft.RaftEndpoint;
 import io.microraft.report.RaftGroupMembers;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /// The changes of the engine's group.
@@ -31,6 +33,11 @@ final class EngineMembership {
                 node.node().getEffectiveMembers().getLogIndex() != committed.getLogIndex());
     }
 
+    /// The voters that this member would ask in an election. May be called from any thread.
+    Set<Long> latestVoters() {
+        return ids(node.node().getEffectiveMembers().getVotingMembers());
+    }
+
     /// Starts a step, if the engine is ready for it. For the engine's thread.
     ///
     /// While this member hands over leadership, there is none: MicroRaft fails when the one that shall
@@ -41,10 +48,21 @@ final class EngineMembership {
             return;
         }
         MemberEndpoint endpoint = new MemberEndpoint(member);
-        var _ = node.node()
-                .changeMembership(
-                        endpoint, step.mode(), node.node().getCommittedMembers().getLogIndex())
-                .whenComplete((_, _) -> onDone.run());
+        RaftGroupMembers group = node.node().getCommittedMembers();
+        // The engine checks a replicated group change like its own: one at a time, after a commit in this term.
+        CompletableFuture<?> change = step == GroupStep.WITHDRAW
+                ? node.node()
+                        .replicate(new GroupChangeEntry(
+                                step,
+                                endpoint,
+                                without(group.getMembers(), endpoint),
+                                without(group.getVotingMembers(), endpoint)))
+                : node.node().changeMembership(endpoint, step.mode(), group.getLogIndex());
+        var _ = change.whenComplete((_, _) -> onDone.run());
+    }
+
+    private static List<RaftEndpoint> without(Collection<RaftEndpoint> endpoints, RaftEndpoint left) {
+        return endpoints.stream().filter(each -> !each.equals(left)).toList();
     }
 
     /// Whether a member has nearly all of the leader's log. For the engine's thread.

@@ -10,7 +10,10 @@ public enum GroupStep {
     /// A learner becomes a voter.
     PROMOTE(1, MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER),
     /// A member loses its vote and gets no more messages.
-    REMOVE(2, MembershipChangeMode.REMOVE_MEMBER);
+    REMOVE(2, MembershipChangeMode.REMOVE_MEMBER),
+    /// A voter leaves the group, and may be added again. The engine is not told that this is a removal,
+    /// because the member would stop when it later applies the entry.
+    WITHDRAW(3, MembershipChangeMode.ADD_LEARNER);
 
     private final int number;
     private final MembershipChangeMode mode;

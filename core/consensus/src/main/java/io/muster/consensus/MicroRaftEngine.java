@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -367,6 +368,11 @@ public final class MicroRaftEngine implements RaftEngine {
     @Override
     public Group group() {
         return membership.group();
+    }
+
+    @Override
+    public Set<Long> latestVoters() {
+        return membership.latestVoters();
     }
 
     @Override

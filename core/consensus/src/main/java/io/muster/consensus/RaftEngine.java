@@ -6,6 +6,7 @@ import io.muster.storage.LogRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -69,6 +70,9 @@ public interface RaftEngine extends AutoCloseable {
 
     /// The group, as far as this member knows.
     Group group();
+
+    /// The voters of the last group in this member's log, committed or not. They decide an election.
+    Set<Long> latestVoters();
 
     /// Asks the group to take a step, which only a leader can do. [#group] shows the result.
     ///

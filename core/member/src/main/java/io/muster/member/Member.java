@@ -386,7 +386,12 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public Set<Long> voters() {
-        return parts.engine.group().voters();
+        return parts.members.establishedVoters();
+    }
+
+    @Override
+    public Set<Long> latestVoters() {
+        return parts.engine.latestVoters();
     }
 
     int versionOf(long member) {

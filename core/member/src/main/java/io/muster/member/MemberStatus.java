@@ -40,8 +40,11 @@ public interface MemberStatus {
     /// The members that forced starts have left behind.
     List<MemberInfo> leftBehind();
 
-    /// The IDs of the voters, as far as this member knows.
+    /// The IDs of the voters, as far as this member knows. An added member is none before it has started.
     Set<Long> voters();
+
+    /// The IDs of the members whose votes this member would count, including one that has yet to start.
+    Set<Long> latestVoters();
 
     /// What a member tells of itself; empty when it does not answer within a few seconds.
     CompletableFuture<Optional<MemberFigures>> figures(MemberInfo member);

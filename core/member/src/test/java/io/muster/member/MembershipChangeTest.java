@@ -10,6 +10,7 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read.Consistency;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
@@ -76,6 +77,33 @@ class MembershipChangeTest {
             assertEquals(Set.of(1L), voters(cluster, 1));
             assertEquals(MemberVerdict.DONE, cluster.change(1, new MemberChange.Remove(absent)));
             assertEquals(MemberVerdict.REMOVED, cluster.change(1, new MemberChange.Remove(absent)));
+        }
+    }
+
+    /// It has a provisional vote, which neither the removal nor the guard of the last voter may rely on.
+    @Test
+    void twoVotersShrinkToOneBesideAMemberThatHasNotStarted() {
+        try (TestCluster cluster = TestCluster.start(root, 2)) {
+            long leader = cluster.awaitLeader();
+            long other = 3 - leader;
+            for (long id : cluster.ids()) {
+                eventually(
+                        "the latest version",
+                        () -> cluster.member(id).cluster().version() == ClusterRecord.LATEST_VERSION);
+            }
+            long late = cluster.add(other);
+            assertEquals(Set.of(1L, 2L, late), cluster.member(other).latestVoters());
+            assertEquals(Set.of(1L, 2L), voters(cluster, other));
+
+            remove(cluster, other, leader);
+            write(cluster, other, 0, 2);
+            assertEquals(MemberVerdict.LAST_VOTER, cluster.change(other, new MemberChange.Remove(other)));
+
+            cluster.startMember(late);
+            cluster.awaitVoter(late);
+            cluster.stop(late);
+            cluster.startMember(late);
+            write(cluster, late, 2, 2);
         }
     }
 

@@ -391,6 +391,11 @@ public final class LocalServer implements AutoCloseable, MemberView {
     }
 
     @Override
+    public Set<Long> latestVoters() {
+        return voters();
+    }
+
+    @Override
     public Set<Long> voters() {
         return members().stream()
                 .filter(each -> !each.learner())

@@ -8,9 +8,9 @@ public enum FirstStartVerdict {
     HAS_RUN(2),
     /// It counts without the statement.
     COUNTS(3),
-    /// The cluster has a leader, which admits it without the statement.
+    /// The cluster commits writes, and admits it without the statement.
     HAS_LEADER(4),
-    /// It was added later, and is not a voter yet.
+    /// It is not a voter yet, and is no provisional one either.
     NO_VOTER(5),
     UNKNOWN(6),
     /// The member that was asked lacks the data itself.

@@ -90,7 +90,7 @@ public record Examination(
                 quorum.join(),
                 index,
                 member.divergence(),
-                member.voters(),
+                quorum.join() ? member.voters() : member.latestVoters(),
                 asked.stream().map(CompletableFuture::join).toList(),
                 member.targetSize(),
                 replacement(member),

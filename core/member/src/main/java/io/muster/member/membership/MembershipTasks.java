@@ -1,6 +1,7 @@
 package io.muster.member.membership;
 
 import io.muster.common.cluster.Feature;
+import io.muster.consensus.Group;
 import io.muster.consensus.RaftEngine;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
@@ -27,7 +28,9 @@ import io.muster.storage.Storage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +55,7 @@ public final class MembershipTasks {
     private final PendingGroupChanges groupChanges;
     private final Absences absences;
     private final Succession succession;
+    private final ProvisionalVoter provisional;
     private final Reconfiguration reconfiguration;
 
     /// The parts of the member that the tasks use.
@@ -113,6 +117,7 @@ public final class MembershipTasks {
         this.absences = new Absences(initial.self().id(), engine, links, election, setup.scheduler());
         this.succession = new Succession(
                 engine, store, keyspace, id -> remove(id, true, keyspace::propose), election, setup.scheduler());
+        this.provisional = new ProvisionalVoter(store::members, store::cluster, known.founders());
         this.reconfiguration = new Reconfiguration(
                 initial.self().id(),
                 engine,
@@ -121,6 +126,7 @@ public final class MembershipTasks {
                 links::isConnected,
                 id -> engine.isSilent(id, election),
                 succession::holdsBack,
+                provisional,
                 known::thisMemberIsGone);
     }
 
@@ -167,7 +173,7 @@ public final class MembershipTasks {
                 cluster,
                 store.members().knowing(known.born()),
                 initialSize(),
-                engine.group().voters(),
+                establishedVoters(),
                 absences.ofMembers(),
                 absences.ofNewcomer(cluster.plan().newcomer()),
                 Reboots.of(store::look));
@@ -192,6 +198,11 @@ public final class MembershipTasks {
                 failure -> failure);
     }
 
+    /// See [ProvisionalVoter#establishedVoters].
+    public Set<Long> establishedVoters() {
+        return provisional.establishedVoters(engine.group());
+    }
+
     public int initialSize() {
         return known.founders().size();
     }
@@ -207,9 +218,19 @@ public final class MembershipTasks {
                 learners.ifInSync(id, () -> decide(change, strict))
                         .thenCompose(outcome ->
                                 groupChanges.await(group -> group.voters().contains(id), outcome));
-            case MemberChange.Add _, MemberChange.AddLearner _ when strict -> ifSafe(change, true, keyspace::propose);
+            case MemberChange.Add(MemberInfo added) ->
+                (strict ? ifSafe(change, true, keyspace::propose) : decide(change, false))
+                        .thenCompose(outcome -> onceProvisional(added.id(), outcome));
+            case MemberChange.AddLearner _ when strict -> ifSafe(change, true, keyspace::propose);
             default -> decide(change, strict);
         };
+    }
+
+    private CompletableFuture<CommandOutcome> onceProvisional(long id, CommandOutcome outcome) {
+        Predicate<Group> followed = group -> !provisional.candidate(group).equals(Optional.of(id));
+        return followed.test(engine.group())
+                ? CompletableFuture.completedFuture(outcome)
+                : groupChanges.await(followed, outcome);
     }
 
     private CompletableFuture<CommandOutcome> remove(long id, boolean strict, Proposal proposal) {
@@ -245,8 +266,7 @@ public final class MembershipTasks {
     private record Checked(MemberVerdict verdict, Command.ChangeMembers command) {}
 
     private Optional<Checked> judge(MemberChange change, boolean strict, RollCall.Attendance attendance) {
-        var guard = new QuorumGuard(
-                store.members().knowing(known.born()), engine.group().voters(), attendance, strict);
+        var guard = new QuorumGuard(store.members().knowing(known.born()), establishedVoters(), attendance, strict);
         MemberVerdict verdict = guard.verdict(change);
         return guard.isPremature(verdict, id -> id == initial.self().id() || links.isConnected(id))
                 ? Optional.empty()

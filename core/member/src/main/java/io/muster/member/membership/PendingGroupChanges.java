@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// The requests to remove or promote a member that wait until the Raft group has followed. Before that, no member
-/// may be switched off.
+/// The requests to add, remove or promote a member that wait until the Raft group has followed. Before that,
+/// no member may be switched off.
 final class PendingGroupChanges {
     private static final Failure TIMED_OUT = new Failure(ErrorCode.RAFT_INTERNAL, "etcdserver: request timed out", 0);
     private static final CommandOutcome NOTIFIED = new MembershipOutcome(MemberVerdict.DONE, 0);

@@ -11,7 +11,7 @@ import java.util.function.LongPredicate;
 
 /// etcd's checks before a member is added or removed, on the members that are active now.
 ///
-/// @param voters those of the Raft group, which a new member joins only once it has caught up
+/// @param voters those of the Raft group, without a [ProvisionalVoter]
 /// @param strict whether the quorum is checked; the last voter is kept in any case
 record QuorumGuard(ClusterMembers members, Set<Long> voters, RollCall.Attendance attendance, boolean strict) {
     /// The change to decide on. The removal of a voter names the active ones, so that the log can repeat the check.

@@ -17,8 +17,9 @@ import java.util.function.Supplier;
 /// step at a time. If it is lost midway, the next leader continues from the state it finds.
 ///
 /// An added member gets the log as a learner once it is connected. It becomes a voter when it has caught up
-/// and has published its name. So a member that never starts costs the group no quorum, and every voter has
-/// been started. A member that was added as a learner stays one until the keyspace has its promotion.
+/// and has published its name. So a member that never starts costs the group no quorum. Only a
+/// [ProvisionalVoter] gets its vote earlier. A member that was added as a learner stays one until the keyspace
+/// has its promotion.
 ///
 /// The next new member waits for that, unless the one before has disconnected. With two learners about to
 /// become voters, the younger could fail just as it becomes one. The first member would then need a lost
@@ -35,6 +36,7 @@ public final class Reconfiguration {
     private final LongPredicate connected;
     private final LongPredicate silent;
     private final LongPredicate heldBack;
+    private final ProvisionalVoter provisional;
     private final Runnable lastOneGone;
     private boolean underWay;
 
@@ -52,6 +54,7 @@ public final class Reconfiguration {
             LongPredicate connected,
             LongPredicate silent,
             LongPredicate heldBack,
+            ProvisionalVoter provisional,
             Runnable lastOneGone) {
         this.self = self;
         this.engine = engine;
@@ -60,6 +63,7 @@ public final class Reconfiguration {
         this.connected = connected;
         this.silent = silent;
         this.heldBack = heldBack;
+        this.provisional = provisional;
         this.lastOneGone = lastOneGone;
     }
 
@@ -74,9 +78,9 @@ public final class Reconfiguration {
         // Unreachable members leave first, because the group may need the others for its quorum until then.
         Optional<Long> leaving = group.members().stream()
                 .filter(id -> id != self && removed.contains(id))
-                .min(Comparator.comparing(id -> connected.test(id) && !silent.test(id)));
+                .min(Comparator.comparing(this::responds).thenComparing(engine::hasCaughtUp));
         if (leaving.isPresent()) {
-            take(GroupStep.REMOVE, leaving.get());
+            afterWithdrawal(group, () -> take(GroupStep.REMOVE, leaving.get()));
             return;
         }
         for (MemberInfo member : present) {
@@ -87,7 +91,7 @@ public final class Reconfiguration {
                     && !member.name().isEmpty()
                     && !heldBack.test(member.id())
                     && engine.hasCaughtUp(member.id())) {
-                take(GroupStep.PROMOTE, member.id());
+                afterWithdrawal(group, () -> take(GroupStep.PROMOTE, member.id()));
                 return;
             }
         }
@@ -100,8 +104,30 @@ public final class Reconfiguration {
             }
         }
         if (removed.contains(self)) {
-            leave(group, present);
+            afterWithdrawal(group, () -> leave(group, present));
+        } else {
+            // It becomes a learner first, because `EmptyLog` relies on that in a group of two.
+            provisional
+                    .candidate(group)
+                    .ifPresent(
+                            id -> take(group.members().contains(id) ? GroupStep.PROMOTE : GroupStep.ADD_LEARNER, id));
         }
+    }
+
+    private void afterWithdrawal(Group group, Runnable step) {
+        provisional.in(group).ifPresentOrElse(id -> withdraw(group, id), step);
+    }
+
+    // If the group needs that member for its quorum, it is running and about to publish its name.
+    private void withdraw(Group group, long id) {
+        Set<Long> others = provisional.establishedVoters(group);
+        if (others.stream().filter(this::responds).count() > others.size() / 2) {
+            take(GroupStep.WITHDRAW, id);
+        }
+    }
+
+    private boolean responds(long id) {
+        return id == self || (connected.test(id) && !silent.test(id));
     }
 
     private boolean isRoomForALearner(Group group) {

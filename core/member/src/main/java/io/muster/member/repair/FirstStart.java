@@ -5,12 +5,14 @@ import io.muster.consensus.FrameKind;
 import io.muster.consensus.Outbox;
 import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.Command;
+import io.muster.keyspace.Failure;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.cluster.FirstStartVerdict;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 import org.slf4j.Logger;
@@ -25,6 +27,10 @@ public final class FirstStart {
     private static final Logger LOG = LoggerFactory.getLogger(FirstStart.class);
 
     private static final int TIMEOUT_IN_ELECTIONS = 5;
+    private static final int PROBE_IN_ELECTIONS = 2;
+    // These hold whether or not the cluster has a quorum.
+    private static final Set<FirstStartVerdict> FINAL =
+            Set.of(FirstStartVerdict.NO_DATA, FirstStartVerdict.UNKNOWN, FirstStartVerdict.HAS_RUN);
 
     private record Pending(long member, long sentNanos, CompletableFuture<FirstStartVerdict> verdict) {}
 
@@ -42,6 +48,28 @@ public final class FirstStart {
 
     /// Takes the operator's statement about another member.
     public void confirm(long id, CompletableFuture<FirstStartVerdict> verdict) {
+        if (engine.status().leaderId() == 0
+                || objection(id).filter(FINAL::contains).isPresent()) {
+            passOn(id, verdict);
+            return;
+        }
+        // The new member's responses can keep a leader in office that commits nothing.
+        var _ = member.propose().apply(new Command.Expire()).thenAccept(outcome -> {
+            if (!(outcome instanceof Failure)) {
+                verdict.complete(FirstStartVerdict.HAS_LEADER);
+            }
+        });
+        member.scheduler()
+                .after(
+                        PROBE_IN_ELECTIONS * member.election().toNanos(),
+                        () -> engine.execute(() -> {
+                            if (!verdict.isDone()) {
+                                passOn(id, verdict);
+                            }
+                        }));
+    }
+
+    private void passOn(long id, CompletableFuture<FirstStartVerdict> verdict) {
         objection(id).ifPresentOrElse(verdict::complete, () -> {
             long number = member.scheduler().random();
             pending.put(number, new Pending(id, member.scheduler().nanoTime(), verdict));
@@ -56,7 +84,7 @@ public final class FirstStart {
     }
 
     private Optional<FirstStartVerdict> objection(long id) {
-        boolean voter = engine.group().voters().contains(id);
+        boolean voter = engine.latestVoters().contains(id);
         FirstStartVerdict objection = null;
         if (!engine.counts() || engine.lastIndex() == 0) {
             objection = FirstStartVerdict.NO_DATA;
@@ -64,8 +92,6 @@ public final class FirstStart {
             objection = FirstStartVerdict.UNKNOWN;
         } else if (id == member.self() || hasRun(id) || engine.progress().voteId() == id) {
             objection = FirstStartVerdict.HAS_RUN;
-        } else if (engine.status().leaderId() != 0) {
-            objection = FirstStartVerdict.HAS_LEADER;
         } else if (!voter) {
             objection = FirstStartVerdict.NO_VOTER;
         } else if (!member.links().isConnected(id)) {
@@ -95,8 +121,6 @@ public final class FirstStart {
             verdict = FirstStartVerdict.HAS_RUN;
         } else if (engine.counts()) {
             verdict = FirstStartVerdict.COUNTS;
-        } else if (engine.status().leaderId() != 0) {
-            verdict = FirstStartVerdict.HAS_LEADER;
         } else {
             engine.confirmFirstStart();
             LOG.warn(

@@ -8,11 +8,13 @@ import io.muster.consensus.MemberRole;
 import io.muster.consensus.RaftEngine;
 import io.muster.consensus.RaftStatus;
 import io.muster.keyspace.membership.ClusterMembers;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,7 @@ class ReconfigurationTest {
     private List<MemberInfo> members = List.of(member(LEADER, "leader"), member(FIRST, ""), member(NEXT, ""));
     private final Set<Long> silent = new HashSet<>();
     private ClusterMembers membership = ClusterMembers.NONE;
+    private ClusterRecord cluster = atVersion(ClusterRecord.LATEST_VERSION);
     private final Reconfiguration reconfiguration = new Reconfiguration(
             LEADER,
             engine.asEngine(),
@@ -36,6 +39,7 @@ class ReconfigurationTest {
             connected::contains,
             silent::contains,
             _ -> false,
+            new ProvisionalVoter(() -> membership, () -> cluster, List.of(LEADER, 1L)),
             () -> {});
 
     /// Whoever is named is seen by clients, who then may switch off any one of three: the two others must be able to
@@ -80,6 +84,69 @@ class ReconfigurationTest {
         assertEquals(Set.of(LEADER, 1L), engine.group);
     }
 
+    @Test
+    void anUnstartedMemberVotesOnlyBesideAnEvenNumberOfVoters() {
+        twoVotersAnd(member(NEXT, ""));
+        assertEquals(List.of("ADD_LEARNER 7", "PROMOTE 7"), steps());
+
+        list(List.of(), member(1, "one"), member(NEXT, ""), member(FIRST, "first"));
+        assertEquals(List.of("ADD_LEARNER 8", "WITHDRAW 7", "PROMOTE 8"), steps());
+
+        list(List.of(FIRST), member(1, "one"), member(NEXT, ""));
+        assertEquals(List.of("REMOVE 8", "ADD_LEARNER 7", "PROMOTE 7"), steps());
+
+        list(List.of(FIRST, 1L), member(NEXT, ""));
+        assertEquals(List.of("WITHDRAW 7", "REMOVE 1"), steps());
+    }
+
+    @Test
+    void aProvisionalVoterStaysWhileTheQuorumNeedsIt() {
+        twoVotersAnd(member(NEXT, ""));
+        steps();
+        connected.remove(1L);
+
+        list(List.of(1L), member(NEXT, ""));
+        assertEquals(List.of(), steps());
+
+        list(List.of(1L), member(NEXT, "next"));
+        assertEquals(List.of("REMOVE 1"), steps());
+    }
+
+    @Test
+    void noLearnerAndNoMemberOfAnOlderClusterVotesEarly() {
+        twoVotersAnd(member(NEXT, "").withLearner(true));
+        assertEquals(List.of(), steps());
+
+        cluster = atVersion(4);
+        twoVotersAnd(member(NEXT, ""));
+        assertEquals(List.of(), steps());
+    }
+
+    private void twoVotersAnd(MemberInfo added) {
+        engine.group.add(1L);
+        engine.voters.add(1L);
+        connected.add(1L);
+        list(List.of(), member(1, "one"), added);
+    }
+
+    private void list(List<Long> removed, MemberInfo... others) {
+        members = new ArrayList<>(List.of(others));
+        members.add(member(LEADER, "leader"));
+        membership = ClusterMembers.of(members, removed);
+    }
+
+    private List<String> steps() {
+        engine.taken.clear();
+        for (int i = 0; i < 6; i++) {
+            reconfiguration.tick();
+        }
+        return engine.taken;
+    }
+
+    private static ClusterRecord atVersion(int version) {
+        return new ClusterRecord(version, ClusterRecord.byId(Map.of()), 0, 0);
+    }
+
     private static MemberInfo member(long id, String name) {
         return new MemberInfo(id, name, List.of("http://127.0.0.1:" + id), List.of());
     }
@@ -111,7 +178,7 @@ class ReconfigurationTest {
             switch (step) {
                 case ADD_LEARNER -> group.add(member);
                 case PROMOTE -> voters.add(member);
-                case REMOVE -> {
+                case REMOVE, WITHDRAW -> {
                     group.remove(member);
                     voters.remove(member);
                 }

@@ -129,6 +129,8 @@ final class Operator {
                 groups.add(other.member().voters());
             }
         }
+        // A member whose addition got no response is never started.
+        history.voters().stream().filter(id -> world.member(id) == null).forEach(lost::add);
         // Most initial members without a log would bootstrap the cluster again.
         return groups.stream().allMatch(voters -> isMinority(lost, voters))
                 && (!mayBootstrap || isMinority(lost, Set.copyOf(world.founders())));
