@@ -28,6 +28,9 @@ public final class RepairArbiter {
     // The running member that was last told to stop. A second one could take the quorum with it.
     private long invited;
     private long invitedNanos;
+    // The first uncommitted entry at the last offer, or 0, and when an offer first met it.
+    private long uncommitted;
+    private long uncommittedNanos;
 
     public RepairArbiter(RepairContext member) {
         this.member = member;
@@ -54,13 +57,13 @@ public final class RepairArbiter {
         }
     }
 
-    /// Handles the offer of a waiting member. Only a sound voter without a leader responds: it may be elected with that
-    /// member's vote, and can then send it a copy.
+    /// Handles the offer of a waiting member. Only a sound voter responds that has no leader, or leads
+    /// but commits nothing: it may need that member for a quorum, and can then send it a copy.
     public void offered(long from, LogOffer offer) {
         RaftEngine engine = member.engine();
         if (offer.response()
                 || offer.history() != member.history().getAsLong()
-                || engine.status().leaderId() != 0
+                || (engine.status().leaderId() != 0 && !leadsWithoutQuorum())
                 || !engine.counts()
                 || !engine.group().voters().contains(member.self())
                 || !member.damage().finding().isEmpty()) {
@@ -68,6 +71,18 @@ public final class RepairArbiter {
         }
         LogPosition taken = engine.takeOver(from, offer.end(), offer.previous(), offer.entries());
         var _ = member.links().send(from, new LogOffer(true, offer.history(), engine.end(), taken, List.of()).encode());
+    }
+
+    // Members that acknowledge no entries, as with a full heap or disk or without a log, still keep a leader in office.
+    private boolean leadsWithoutQuorum() {
+        RaftEngine engine = member.engine();
+        long now = member.scheduler().nanoTime();
+        long first = member.leads() && engine.committed() < engine.lastIndex() ? engine.committed() + 1 : 0;
+        if (first != uncommitted) {
+            uncommitted = first;
+            uncommittedNanos = now;
+        }
+        return first != 0 && now - uncommittedNanos >= member.election().toNanos();
     }
 
     /// Whether a member has recently reported damage. May be called from any thread.

@@ -218,7 +218,7 @@ public final class RepairWait implements AutoCloseable {
         if (need.usable()) {
             continueDamaged();
         } else if (log != null && response.end().reaches(log.end())) {
-            replaceData("member " + Long.toHexString(peer) + " has no leader, and has all of this member's log");
+            replaceData("member " + Long.toHexString(peer) + " has no quorum, and has all of this member's log");
         } else if (log != null) {
             try {
                 leaderless.nextOffer(peer, response, log).ifPresent(next -> links.send(peer, next.encode()));
