@@ -134,6 +134,12 @@ public final class FrameKind {
         };
     }
 
+    /// A copy of an unread [#HEARTBEAT] or [#HEARTBEAT_RESPONSE] that commits no entry and confirms no read.
+    public static ByteBuffer withTermOnly(ByteBuffer frame) {
+        int kept = Math.min(frame.remaining(), 1 + Integer.BYTES);
+        return ByteBuffer.allocate(frame.remaining()).put(0, frame, frame.position(), kept);
+    }
+
     /// Whether the frame that starts at this index responds to a leader's entries, heartbeat or snapshot.
     public static boolean isFollowerResponse(ByteBuffer frame, int start) {
         return frame.get(start) == MESSAGE

@@ -42,6 +42,11 @@ record HistoryClaim(
         return other.history.hasId() && !other.holds ? Trust.RESPONSES : Trust.ALL;
     }
 
+    /// Whether this member accepts the other as its leader, or will once it has learned the ID from it.
+    boolean mayFollow(HistoryClaim leader) {
+        return trustIn(leader) == Trust.ALL || (leader.holds && beginsWith(leader));
+    }
+
     /// Whether this member may take over the other's history without losing anything that it has applied.
     boolean mayJoin(HistoryClaim other) {
         if (other.history.hasId()) {

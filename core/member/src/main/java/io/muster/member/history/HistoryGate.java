@@ -76,9 +76,12 @@ public final class HistoryGate implements FrameReceiver {
             boolean snapshot = FrameKind.isSnapshot(frame);
             engine.receive(from, frame.position(frame.position() + 1), () -> trustIn(other, snapshot));
         } else if (kind == FrameKind.HEARTBEAT || kind == FrameKind.HEARTBEAT_RESPONSE) {
-            // They only add to the engine's messages, so they can be dropped while a history may still change.
             if (self.holds() && other.holds() && self.sharesHistoryWith(other)) {
                 frames.onFrame(from, frame);
+            } else if (kind == FrameKind.HEARTBEAT ? self.mayFollow(other) : other.mayFollow(self)) {
+                // The leader may need this follower for its quorum while the first entries or a snapshot arrive.
+                // A history may still change, so only the engine's messages commit entries and confirm reads.
+                frames.onFrame(from, FrameKind.withTermOnly(frame));
             }
         } else if (kind == FrameKind.CHECKSUM) {
             // A member that only expects its history may yet join another, whose entries have the same indexes.

@@ -57,6 +57,20 @@ class HistoryClaimTest {
     }
 
     @Test
+    void memberFollowsOnlyALeaderOfTheHistoryThatItHasOrWillJoin() {
+        HistoryClaim holder = running(2, FIRST, 2);
+
+        assertTrue(unused(1, FIRST).mayFollow(holder));
+        assertTrue(running(1, History.BLANK).mayFollow(holder));
+        assertTrue(running(1, History.BLANK).mayFollow(running(2, History.BLANK)));
+        assertFalse(unused(1, SECOND).mayFollow(holder));
+        assertFalse(unused(1, RESTORED).mayFollow(holder));
+        assertFalse(holder.mayFollow(unused(1, FIRST)));
+        assertFalse(holder.mayFollow(running(1, History.BLANK)));
+        assertFalse(running(3, History.BLANK).mayFollow(unused(1, FIRST)));
+    }
+
+    @Test
     void memberThatMissedTheUpgradeJoinsOnlyAHistoryThatKnowsIt() {
         HistoryClaim late = running(1, History.INHERITED, 1, 2);
         HistoryClaim upgraded = running(2, History.assigned(44), 1, 2);
