@@ -52,7 +52,7 @@ public final class MemberPublisher {
             return;
         }
         if (!engine.counts()) {
-            propose(new Command.Expire(), engine::ownWriteCommitted, engine::ownWriteFailed);
+            propose(new Command.Expire(), () -> {}, engine::ownWriteFailed);
         } else if (isNews(store.members())) {
             propose(new Command.PublishMember(self), this::tell, () -> {});
         }

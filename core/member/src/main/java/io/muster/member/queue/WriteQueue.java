@@ -54,6 +54,7 @@ public final class WriteQueue {
     private final Deque<WriteBatch> toRepeat = new ArrayDeque<>();
     private final Map<Long, WriteBatch> sent = new HashMap<>();
     private final PipelineDepth depth = new PipelineDepth();
+    private final long firstNumber;
     private long nextNumber;
     private int usedSlots;
     private int awaitingV3Store;
@@ -71,7 +72,8 @@ public final class WriteQueue {
         this.scheduler = scheduler;
         this.lanes = new WriteLanes(patienceNanos, scheduler.nanoTime());
         // A random start tells apart late responses to a former process.
-        this.nextNumber = scheduler.random() >>> 1;
+        this.firstNumber = scheduler.random() >>> 1;
+        this.nextNumber = firstNumber;
     }
 
     public CompletableFuture<CommandOutcome> submit(Command command) {
@@ -90,6 +92,16 @@ public final class WriteQueue {
         }
         sendFrom(ready);
         return write.outcome();
+    }
+
+    /// Whether this process has sent a batch with this number, which may have timed out since.
+    public boolean hasSent(long number) {
+        lock.lock();
+        try {
+            return number >= firstNumber && number < nextNumber;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /// Completes a batch of this member that has been applied. Waiting batches are sent first.

@@ -158,6 +158,10 @@ public final class ReplicatedKeyspace implements Keyspace {
             memory.applied(batch.encoded().length);
         }
         if (batch.origin() == self) {
+            // Also after its timeout: by now, the others may lack the quorum to commit another.
+            if (writes.hasSent(batch.number()) && !engine().counts()) {
+                engine().ownWriteCommitted();
+            }
             writes.applied(batch.number(), outcomes);
         }
         reads.applied(raftIndex);
