@@ -12,7 +12,8 @@ class SlowCandidateTest {
     @Test
     void aMemberWithAStalledStoreLetsAnotherWinTheElection() {
         for (long seed = 1; seed <= 16; seed++) {
-            World world = new World(seed, 5, new Story());
+            Story story = new Story();
+            World world = new World(seed, 5, story);
             world.members().forEach(SimulatedMember::start);
             run(world, 3);
             SimulatedMember leader = leaders(world).getFirst();
@@ -25,14 +26,21 @@ class SlowCandidateTest {
                     .servicesOf(leader)
                     .call(LeaseGrantRequest.newBuilder().setTTL(60).build(), _ -> {});
             run(world, 4);
-            long term = leader.member().status().term();
+            int before = story.lines().size();
 
             leader.kill();
-            run(world, 3);
+            for (int seconds = 0; seconds < 5 && leaders(world).isEmpty(); seconds++) {
+                run(world, 1);
+            }
 
-            assertFalse(sick.isLeader(), "seed " + seed);
-            // The sick member would have handed over, in a second term.
-            assertEquals(term + 1, leaders(world).getFirst().member().status().term(), "seed " + seed);
+            // The others may split their votes, so the number of terms says nothing. And the sick member would hand
+            // over at once, so only the trace shows whether it has led.
+            List<String> wins = story.lines().stream()
+                    .skip(before)
+                    .filter(line -> line.contains(" leads term "))
+                    .toList();
+            assertEquals(1, wins.size(), "seed " + seed + ": " + wins);
+            assertFalse(wins.getFirst().contains("member " + sick.id() + " leads"), "seed " + seed + ": " + wins);
         }
     }
 
