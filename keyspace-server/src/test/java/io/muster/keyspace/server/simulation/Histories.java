@@ -41,6 +41,11 @@ final class Histories {
         return Optional.ofNullable(parents.get(history));
     }
 
+    /// Whether any history began with a forced start.
+    boolean hasForced() {
+        return !parents.isEmpty();
+    }
+
     /// Whether no earlier history has the same origin.
     boolean isFirstOfItsOrigin(SimulatedHistory history) {
         return all.subList(0, all.indexOf(history)).stream()
@@ -49,8 +54,7 @@ final class Histories {
 
     /// Call when a member has lost its disk. A majority of initial members that know nothing of a history can
     /// begin another one.
-    void diskLost(long member) {
-        all.forEach(history -> history.losesDiskOf(member));
+    void diskLost() {
         open.values().removeIf(history -> history.log().hasEntries() && isUnknownToAMajority(history));
     }
 

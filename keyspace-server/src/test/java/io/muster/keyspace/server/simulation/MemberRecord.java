@@ -104,6 +104,11 @@ final class MemberRecord {
         return !terms.isEmpty();
     }
 
+    /// Whether it has received this entry as such, and no snapshot since.
+    boolean hasEntry(long index) {
+        return entries.containsKey(index);
+    }
+
     /// Whether its log ends before a committed first batch. It then looks like that of a second bootstrap.
     boolean missedFirstBatch() {
         CommittedLog log = history().log();

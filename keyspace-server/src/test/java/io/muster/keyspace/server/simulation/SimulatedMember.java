@@ -275,11 +275,13 @@ final class SimulatedMember {
     /// Replaces the disk by an empty one.
     void loseDisk() {
         losePower();
+        // A disk without a vote or an entry has nothing that the others rely on.
         if (data.record().hasTakenPart()) {
             ranOnAnotherDisk.addAll(world.histories().all());
+            world.histories().all().forEach(history -> history.losesDiskOf(id()));
         }
         data = newData();
-        world.histories().diskLost(id());
+        world.histories().diskLost();
         forcedWith = 0;
         odd = false;
         left = false;
@@ -307,9 +309,12 @@ final class SimulatedMember {
     }
 
     /// Whether its process has applied the write with which a member that started without a log asks to count.
+    /// A snapshot does not tell who has proposed the writes in it.
     boolean wasReadmitted() {
         long index = history().log().lastEmptyWriteOf(id());
-        return index > highestIndexAtStart && index <= applied();
+        return index > highestIndexAtStart
+                && index <= applied()
+                && data.record().hasEntry(index);
     }
 
     /// Whether its disk is slow, its process is paused, or one of its threads is blocked for longer than this.

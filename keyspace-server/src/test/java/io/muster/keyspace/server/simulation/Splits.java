@@ -18,10 +18,7 @@ record Splits(World world) {
     /// @throws Violation when no forced start explains it
     boolean isFenced(SimulatedHistory history) {
         boolean fenced = world.members().stream().anyMatch(member -> member.history() == history && hasFence(member));
-        Histories histories = world.histories();
-        if (fenced
-                && histories.all().stream()
-                        .allMatch(each -> histories.parentOf(each).isEmpty())) {
+        if (fenced && !world.histories().hasForced()) {
             throw new Violation(history + " is fenced without a forced start");
         }
         return fenced;

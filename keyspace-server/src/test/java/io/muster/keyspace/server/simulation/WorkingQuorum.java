@@ -28,7 +28,15 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
 
     // After a forced start or the loss of a quorum's data, a history may have to refuse writes. `Recovery` checks that.
     private static boolean mustServe(World world, SimulatedHistory history) {
-        return history.keepsQuorum() && world.histories().parentOf(history).isEmpty() && !mayRefuseForOneHeap(world);
+        return history.keepsQuorum()
+                && world.histories().parentOf(history).isEmpty()
+                && !givesWayToForcedStart(world, history)
+                && !mayRefuseForOneHeap(world);
+    }
+
+    // The members that a forced start has left behind are fenced even if they have bootstrapped again since.
+    private static boolean givesWayToForcedStart(World world, SimulatedHistory history) {
+        return world.histories().hasForced() && new Splits(world).isFenced(history);
     }
 
     // A member of an earlier release would run out of memory if the others continued.
