@@ -118,10 +118,11 @@ public final class Reconfiguration {
         provisional.in(group).ifPresentOrElse(id -> withdraw(group, id), step);
     }
 
-    // If the group needs that member for its quorum, it is running and about to publish its name.
+    // If that member leads, or the group needs it for its quorum, it is running and about to publish its name.
+    // The engine of a leader that leaves the group stops for good.
     private void withdraw(Group group, long id) {
         Set<Long> others = provisional.establishedVoters(group);
-        if (others.stream().filter(this::responds).count() > others.size() / 2) {
+        if (id != self && others.stream().filter(this::responds).count() > others.size() / 2) {
             take(GroupStep.WITHDRAW, id);
         }
     }

@@ -113,6 +113,31 @@ class ReconfigurationTest {
     }
 
     @Test
+    void aProvisionalVoterThatLeadsPublishesItsNameInsteadOfWithdrawing() {
+        var leader = new Reconfiguration(
+                NEXT,
+                engine.asEngine(),
+                () -> membership,
+                () -> members,
+                _ -> true,
+                _ -> false,
+                _ -> false,
+                new ProvisionalVoter(() -> membership, () -> cluster, List.of(LEADER, 1L)),
+                () -> {});
+        twoVotersAnd(member(NEXT, ""));
+        steps();
+        engine.taken.clear();
+
+        list(List.of(1L), member(NEXT, ""));
+        leader.tick();
+        assertEquals(List.of(), engine.taken);
+
+        list(List.of(1L), member(NEXT, "next"));
+        leader.tick();
+        assertEquals(List.of("REMOVE 1"), engine.taken);
+    }
+
+    @Test
     void noLearnerAndNoMemberOfAnOlderClusterVotesEarly() {
         twoVotersAnd(member(NEXT, "").withLearner(true));
         assertEquals(List.of(), steps());
