@@ -5,6 +5,7 @@ import io.muster.common.cluster.Feature;
 import io.muster.consensus.AppendMeter;
 import io.muster.consensus.EngineSettings;
 import io.muster.consensus.ForcedGroup;
+import io.muster.consensus.Group;
 import io.muster.consensus.MemberRole;
 import io.muster.consensus.MicroRaftEngine;
 import io.muster.consensus.RaftEngine;
@@ -118,7 +119,13 @@ final class MemberParts {
                 engineSettings, storage, links, appends, state, scheduler, damage.guard(machine.halt()));
         this.clients = new ClientKeyspace(keyspace, store::access, () -> !engine.counts());
         this.space = new DiskSpaceWatch(
-                self, storage, settings.data().minFreeBytes(), engine::group, links, scheduler, this::afterLookAtSpace);
+                self,
+                storage,
+                settings.data().minFreeBytes(),
+                this::establishedGroup,
+                links,
+                scheduler,
+                this::afterLookAtSpace);
         this.heap = new MemoryWatch(
                 new Heap.Announced(machine.heap(), engine.pauses()::run),
                 () -> store.index() + state.v3Mark().index(),
@@ -363,6 +370,12 @@ final class MemberParts {
         if (space.isShort() && leads()) {
             var _ = engine.handOver(this::mayLead);
         }
+    }
+
+    // A member that has never started stores nothing.
+    private Group establishedGroup() {
+        Group group = engine.group();
+        return new Group(group.members(), members.establishedVoters(), group.sinceIndex(), group.changing());
     }
 
     private void afterLookAtHeap() {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.cluster.Feature;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;
@@ -13,6 +14,9 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read.Consistency;
+import io.muster.keyspace.membership.MemberChange;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberVerdict;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,6 +118,24 @@ class NoSpaceTest {
             assertEquals("1", cluster.get(fit, "/a", Consistency.LINEARIZABLE));
             cluster.ids().forEach(id -> cluster.disk(id).space.set(Long.MAX_VALUE));
             cluster.ids().forEach(id -> awaitWrites(cluster, id));
+        }
+    }
+
+    @Test
+    void aMemberThatHasNeverStartedOffersNoSpace() {
+        try (TestCluster cluster = TestCluster.start(root, 2)) {
+            long fit = cluster.awaitLeader();
+            eventually(
+                    "provisional voters",
+                    () -> Feature.PROVISIONAL_VOTER.isIn(
+                            cluster.member(fit).cluster().version()));
+            var unstarted = new MemberInfo(9, "", List.of("http://127.0.0.1:1"), List.of());
+            assertEquals(MemberVerdict.DONE, cluster.change(fit, new MemberChange.Add(unstarted)));
+            assertEquals(3, cluster.member(fit).latestVoters().size());
+
+            cluster.disk(3 - fit).space.set(0);
+
+            awaitRefusal(cluster, fit);
         }
     }
 
