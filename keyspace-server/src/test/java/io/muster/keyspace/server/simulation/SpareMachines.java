@@ -102,6 +102,7 @@ final class SpareMachines {
         // A removal that has passed its check may still be on its way.
         Set<Long> voters = new HashSet<>(history().voters());
         voters.removeIf(id -> !lost.contains(id) && (history().isRemoved(id) || predecessors.containsValue(id)));
+        voters.stream().filter(this::needsQuorumToCount).forEach(after::add);
         long dead = after.stream().filter(id -> !history().isRemoved(id)).count();
         if (2 * dead >= voters.size() || !isRaised()) {
             return false;
@@ -109,6 +110,14 @@ final class SpareMachines {
         lost.add(member.id());
         member.losePower();
         return true;
+    }
+
+    // A voter that has missed the first election or the first batch counts only once the others have committed a write.
+    private boolean needsQuorumToCount(long id) {
+        SimulatedMember voter = world.member(id);
+        return voter == null
+                || !voter.data().holds(history())
+                || voter.data().record().missedFirstBatch();
     }
 
     boolean isLost(long id) {
