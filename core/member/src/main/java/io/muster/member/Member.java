@@ -280,7 +280,7 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public Divergence divergence() {
-        return parts.checks.divergence().withFence(parts.precedence.fence());
+        return parts.precedence.addFenceTo(parts.checks.divergence());
     }
 
     @Override

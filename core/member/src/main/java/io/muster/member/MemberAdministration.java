@@ -18,7 +18,7 @@ public interface MemberAdministration extends MemberStatus {
     /// another member once the Raft group has followed.
     CompletableFuture<CommandOutcome> change(MemberChange change);
 
-    /// The same for a v3 call, which is checked by default ([io.muster.member.replica.ReconfigCheck]).
+    /// The same for a v3 call, which is checked in full by default ([io.muster.member.replica.ReconfigCheck]).
     CompletableFuture<CommandOutcome> changeForV3(MemberChange change);
 
     /// The rules for a join, as of what this member has applied.

@@ -301,13 +301,16 @@ final class MemberParts {
     }
 
     DiskReport disk() {
-        Failure refusal = space.refusal();
+        Failure stall = memory.stall();
+        Failure refusal = stall == null ? space.refusal() : stall;
         refusal = refusal == null ? v3.obstacle() : refusal;
         return new DiskReport(
                 engine.slowDisk(),
                 storage.freeSpace().bytes(),
                 refusal == null ? memory.refusal() : refusal,
-                damage.finding());
+                damage.finding(),
+                memory.hasStopped(),
+                stall != null);
     }
 
     /// See [Member#close].

@@ -7,6 +7,7 @@ import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.store.StoreImage;
+import io.muster.member.replica.ReconfigCheck;
 import io.muster.member.v3.StoreBytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -32,9 +33,9 @@ public final class MemberProbe {
         return member.parts().store.root().weight();
     }
 
-    /// Changes the members without that wait.
+    /// Changes the members without that wait, and unchecked, so that risky changes are exercised too.
     public static CompletableFuture<CommandOutcome> change(Member member, MemberChange change) {
-        return member.parts().members.propose(change);
+        return member.parts().members.propose(change, ReconfigCheck.NONE);
     }
 
     /// Proposes an entry that no client waits for. Requests would share entries, so a long log would take far more

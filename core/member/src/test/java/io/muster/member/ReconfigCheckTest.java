@@ -53,6 +53,27 @@ class ReconfigCheckTest {
     }
 
     @Test
+    void v2RemovesNoRunningVoterThatTheQuorumNeeds() {
+        try (TestCluster cluster = TestCluster.startStable(root, 3)) {
+            long leader = cluster.awaitLeader();
+            long follower = leader % 3 + 1;
+            long down = follower % 3 + 1;
+            cluster.stop(down);
+
+            assertEquals(UNHEALTHY, cluster.change(leader, new MemberChange.Remove(leader)));
+            assertEquals(UNHEALTHY, cluster.change(leader, new MemberChange.Remove(follower)));
+            assertEquals(3, cluster.member(leader).members().size());
+            assertInstanceOf(Event.class, cluster.set(follower, "/k", "v"));
+
+            // Members that have never started block no removal, although the strict check counts them.
+            assertEquals(DONE, cluster.change(leader, ADD));
+            var second = new MemberInfo(10, "", List.of("http://127.0.0.1:2"), List.of());
+            assertEquals(DONE, cluster.change(leader, new MemberChange.Add(second)));
+            assertEquals(DONE, cluster.change(leader, new MemberChange.Remove(down)));
+        }
+    }
+
+    @Test
     void aConnectedMemberThatDoesNotRespondIsNotCounted() {
         try (TestCluster cluster = TestCluster.start(root, 3)) {
             cluster.isolate(3);

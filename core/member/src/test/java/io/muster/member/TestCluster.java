@@ -80,7 +80,7 @@ public final class TestCluster implements AutoCloseable {
     private final List<MemberInfo> founders = new ArrayList<>();
     private long forced;
     /// For members that start later.
-    ReconfigCheck reconfigCheck = ReconfigCheck.V3_ONLY;
+    ReconfigCheck reconfigCheck = ReconfigCheck.DEFAULT;
 
     private CheckSettings checks = CheckSettings.DEFAULT;
     private final List<MemberInfo> joiners = new ArrayList<>();

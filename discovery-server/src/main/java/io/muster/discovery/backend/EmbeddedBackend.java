@@ -147,7 +147,7 @@ final class EmbeddedBackend implements Backend {
                                     ELECTION,
                                     SNAPSHOT_COUNT,
                                     WATCH_HISTORY,
-                                    ReconfigCheck.V3_ONLY,
+                                    ReconfigCheck.DEFAULT,
                                     maxClusterVersion,
                                     CheckSettings.DEFAULT),
                             port,

@@ -70,6 +70,7 @@ record VitalsSource(
                 member.lacksLog(),
                 config.raft().maxClusterVersion(),
                 member.disk().refusal() != null,
+                member.disk().full(),
                 Math.max(diskPercent(config.dataDir()), diskPercent(wal)),
                 percent(v3.bytes(), config.v3().quotaBytes()),
                 v3.alarms(),

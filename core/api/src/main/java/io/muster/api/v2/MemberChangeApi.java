@@ -102,7 +102,9 @@ final class MemberChangeApi {
             // The status is etcd's.
             case UNHEALTHY ->
                 Routes.message(
-                        context, 500, "etcdserver: unhealthy cluster; start or remove the unreachable members first");
+                        context,
+                        500,
+                        "etcdserver: unhealthy cluster; the running voters would be no quorum after this change, so start or remove the unreachable members first");
             // etcd writes the reason only to its log.
             case TOO_FEW_STARTED, NOT_A_LEARNER, LEARNER_NOT_READY, DONE -> broken(context);
         }

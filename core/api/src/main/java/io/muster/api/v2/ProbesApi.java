@@ -3,6 +3,7 @@ package io.muster.api.v2;
 import io.javalin.http.Context;
 import io.muster.common.admission.Audience;
 import io.muster.http.server.Routes;
+import io.muster.member.health.DiskReport;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -96,8 +97,17 @@ final class ProbesApi {
                 CompletableFuture.completedFuture(quorum.member().isLearner() ? "not supported for learner" : "");
             case LINEARIZABLE_READ ->
                 quorum.hasLeader()
-                        ? quorum.agrees().thenApply(agreed -> agreed ? "" : "the members do not agree in time")
+                        ? quorum.agrees().thenApply(this::quorumFault)
                         : CompletableFuture.completedFuture("RAFT NO LEADER");
         };
+    }
+
+    // A member that has stopped following still confirms reads. etcd has no other check for the quorum.
+    private String quorumFault(boolean agreed) {
+        DiskReport disk = quorum.member().disk();
+        if (disk.stalled() || disk.full()) {
+            return disk.trouble();
+        }
+        return agreed ? "" : "the members do not agree in time";
     }
 }

@@ -65,7 +65,7 @@ final class StatusApi {
                 .filter(name -> !excluded.contains(name))
                 .findFirst()
                 .orElse("");
-        boolean refuses = member.disk().refusal() != null && !excluded.contains("NOSPACE");
+        boolean refuses = member.disk().stalled() || (member.disk().refusal() != null && !excluded.contains("NOSPACE"));
         String diverged = divergence.trouble();
         String blocker = hang.isEmpty() && divergence.isFenced() ? "FENCED" : hang;
         String reason = !blocker.isEmpty()

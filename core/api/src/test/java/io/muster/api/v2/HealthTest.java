@@ -109,8 +109,19 @@ class HealthTest {
     }
 
     @Test
+    void stalledClusterFailsReadinessAlthoughReadsSucceed() throws Exception {
+        server.serveFrom(new DiskReport(Duration.ZERO, 0, NO_SPACE, "", false, true));
+
+        HttpResponse<String> response = get("/readyz");
+        assertEquals(503, response.statusCode());
+        assertTrue(response.body().contains(NO_SPACE.cause()), response::body);
+        assertEquals(503, get("/health?exclude=NOSPACE").statusCode());
+        assertEquals(200, get("/livez").statusCode());
+    }
+
+    @Test
     void fenceFailsHealthAndReadinessWithItsCauseAndRemedy() throws Exception {
-        server.diverge(Divergence.NONE.withFence("the cause"));
+        server.diverge(Divergence.NONE.withFence("the cause", 0));
 
         for (String path : new String[] {"/health", "/health?serializable=true&exclude=CORRUPT", "/readyz?verbose"}) {
             HttpResponse<String> response = get(path);

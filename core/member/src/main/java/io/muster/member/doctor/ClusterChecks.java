@@ -13,6 +13,9 @@ import java.util.stream.Collectors;
 
 /// The checks of the cluster as a whole.
 final class ClusterChecks {
+    static final String STALL_REMEDY =
+            "start the voters that are down, or restart those that have stopped following with a larger heap (MUSTER_JAVA_OPTS=-Xmx...)";
+
     private static final String COMPACT =
             "delete keys and run etcdctl compaction REVISION, or raise --quota-backend-bytes";
     private static final int QUOTA_WARNING_PERCENT = 80;
@@ -50,7 +53,15 @@ final class ClusterChecks {
                         each.connected() && !each.vitals().map(Vitals::lacksLog).orElse(false))
                 .count();
         int needed = voters.size() / 2 + 1;
-        if (!cluster.quorum()) {
+        if (cluster.isStalled() && reachable >= needed) {
+            String full =
+                    voters.stream().filter(Observed::isFull).map(cluster::label).collect(Collectors.joining(", "));
+            error(
+                    "quorum",
+                    "no quorum can commit writes or deletes: too few voters follow the log, because the heap is full on "
+                            + full,
+                    STALL_REMEDY);
+        } else if (!cluster.quorum()) {
             error(
                     "quorum",
                     "no quorum: " + reachable + " of " + voters.size() + " voters are reachable and have data, and "

@@ -55,6 +55,10 @@ public record Examination(
             return Optional.ofNullable(figures).map(MemberFigures::vitals);
         }
 
+        boolean isFull() {
+            return vitals().map(Vitals::full).orElse(false);
+        }
+
         String label() {
             return "member " + (info.name().isEmpty() ? info.hexId() : info.name());
         }
@@ -73,11 +77,27 @@ public record Examination(
         return members.stream().filter(each -> each.info().id() == id).findFirst();
     }
 
+    /// Whether nothing is committed, because the quorum needs a voter that has stopped following for lack of memory.
+    boolean isStalled() {
+        List<Observed> reachable = members.stream()
+                .filter(each -> each.connected() && voters.contains(each.info().id()))
+                .toList();
+        long following = reachable.stream().filter(each -> !each.isFull()).count();
+        return following < reachable.size() && following <= voters.size() / 2;
+    }
+
+    /// Whether membership changes and deletes can succeed.
+    boolean commits() {
+        return quorum && !isStalled();
+    }
+
     /// Asks all members, which takes a few seconds at most.
     static Examination of(MemberStores member) {
         long index = member.status().index();
-        CompletableFuture<Boolean> quorum = member.status().leaderId() == 0
-                ? CompletableFuture.completedFuture(false)
+        boolean hasLeader = member.status().leaderId() != 0;
+        // A member that has stopped following cannot read, but a leader stays in office only with a quorum.
+        CompletableFuture<Boolean> quorum = !hasLeader || member.disk().full()
+                ? CompletableFuture.completedFuture(hasLeader)
                 : member.keyspace()
                         .barrier()
                         .thenApply(Optional::isEmpty)
@@ -129,7 +149,7 @@ public record Examination(
                     "fenced",
                     "",
                     "this side of the cluster refuses writes: " + divergence.fence(),
-                    Divergence.FENCE_REMEDY));
+                    divergence.fenceRemedy()));
         }
         return Stream.concat(
                         Stream.concat(ClusterChecks.of(this).stream(), machineIds.stream()),

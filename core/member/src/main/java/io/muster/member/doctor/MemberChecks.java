@@ -108,7 +108,7 @@ final class MemberChecks {
                     "member-down",
                     "has never started at " + peerUrls,
                     "start it"
-                            + (cluster.quorum()
+                            + (cluster.commits()
                                     ? " with " + join() + ". If that URL is wrong: ETCDCTL_API=2 etcdctl member update "
                                             + member.info().hexId() + " URL. To retire it: " + remove
                                     : ""));
@@ -117,7 +117,7 @@ final class MemberChecks {
                     "member-down",
                     "is unreachable at " + peerUrls,
                     "start its service; if that is started, node-agent status on its machine shows a restart loop or a changed address"
-                            + (cluster.quorum()
+                            + (cluster.commits()
                                     ? ". If its data is lost, start it with " + join()
                                             + ". If its machine is lost, a new one with join: auto replaces it: at once with the same name or peer URL, otherwise after join-replace-after. To retire it: "
                                             + remove
@@ -176,6 +176,14 @@ final class MemberChecks {
 
     private void progress(MemberFigures figures) {
         long lag = cluster.index() - figures.index();
+        if (member.isFull()) {
+            error(
+                    "writes-refused",
+                    "has no memory left, and has stopped following the log; it refuses all writes and linearizable reads",
+                    "restart it with a larger heap (MUSTER_JAVA_OPTS=-Xmx...)"
+                            + (cluster.commits() ? ", or delete v2 keys through another member" : ""));
+            return;
+        }
         if (startsWithoutQuorum()) {
             firstStart();
         } else if (lag > MAX_LAG
@@ -193,7 +201,9 @@ final class MemberChecks {
             error(
                     "writes-refused",
                     "refuses writes: " + figures.trouble(),
-                    "free disk space (df -h DATA-DIR) or memory on the member that is short of it; writes resume without a restart");
+                    cluster.isStalled()
+                            ? ClusterChecks.STALL_REMEDY
+                            : "free disk space (df -h DATA-DIR) or memory on the member that is short of it; writes resume without a restart");
         } else {
             warning("slow-disk", "reports that " + figures.trouble(), "find what else uses the disk with iostat -x 1");
         }

@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// @param freeBytes free space for the log and the snapshots
 /// @param refusal the response to writes while disk space or memory is short; null when writes are accepted
 /// @param damage the damaged file and what is wrong with it; empty when none is known
+/// @param full whether the member has stopped following the log for lack of memory
+/// @param stalled whether nothing is committed, because the quorum needs such a member
 public record DiskReport(
-        Duration slow, long freeBytes, @Nullable Failure refusal, String damage) {
+        Duration slow, long freeBytes, @Nullable Failure refusal, String damage, boolean full, boolean stalled) {
     /// The report of a disk without damage.
     public DiskReport(Duration slow, long freeBytes, @Nullable Failure refusal) {
-        this(slow, freeBytes, refusal, "");
+        this(slow, freeBytes, refusal, "", false, false);
     }
 
     /// What is wrong, in a line; empty when nothing is.

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 /// @param otherHistory the members that belong to another history
 /// @param inDoubt whether this member may be the wrong one, because no quorum has confirmed its data
 /// @param fence why this member's side of a split cluster refuses writes; empty when it does not
-public record Divergence(Set<Long> otherData, Set<Long> otherHistory, boolean inDoubt, String fence) {
-    /// What to do about a fence.
-    public static final String FENCE_REMEDY =
+/// @param fenceOrigin the member whose return lifts the fence; 0 if there is none
+public record Divergence(Set<Long> otherData, Set<Long> otherHistory, boolean inDoubt, String fence, long fenceOrigin) {
+    private static final String FENCE_REMEDY =
             "to keep the other side's data, stop the members of this side, move their data directories away, and start them with --join. To keep this side's data, stop both sides, and run etcdctl recover on a member of this one";
 
     public static final Divergence NONE = new Divergence(Set.of(), Set.of(), false);
@@ -28,15 +28,23 @@ public record Divergence(Set<Long> otherData, Set<Long> otherHistory, boolean in
     }
 
     public Divergence(Set<Long> otherData, Set<Long> otherHistory, boolean inDoubt) {
-        this(otherData, otherHistory, inDoubt, "");
+        this(otherData, otherHistory, inDoubt, "", 0);
     }
 
-    public Divergence withFence(String reason) {
-        return new Divergence(otherData, otherHistory, inDoubt, reason);
+    public Divergence withFence(String reason, long origin) {
+        return new Divergence(otherData, otherHistory, inDoubt, reason, origin);
     }
 
     public boolean isFenced() {
         return !fence.isEmpty();
+    }
+
+    /// What to do about the fence.
+    public String fenceRemedy() {
+        return fenceOrigin == 0
+                ? FENCE_REMEDY
+                : "if the other side is a drill on a copy, start the original member " + Long.toHexString(fenceOrigin)
+                        + " on its own data directory; that lifts the fence. Otherwise, " + FENCE_REMEDY;
     }
 
     /// A fence and its remedy, in one line.

@@ -13,6 +13,7 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.store.Store;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// again, or gets a snapshot when the leader's keys are no larger than its own were.
 ///
 /// If the voters with room are no quorum, all members reject writes that add data. Those that are short then
-/// use a larger reserve, so that deletes are committed.
+/// use a larger reserve, so that deletes are committed. Once that is used up too, the cluster is stalled.
 ///
 /// Below cluster version 5, a member may be unable to stop following. So one that is short makes all members
 /// reject writes that add data.
@@ -110,6 +111,10 @@ public final class MemoryQuorum {
 
     /// The reason why writes that add data are rejected; null when they are accepted.
     public @Nullable Failure refusal() {
+        Failure stall = stall();
+        if (stall != null) {
+            return stall;
+        }
         Failure own = watch.shortage();
         if (own != null) {
             return hasStopped() ? STOPPED : own;
@@ -129,7 +134,38 @@ public final class MemoryQuorum {
     /// The response to all writes and linearizable reads, whose entries this member would not get; null while it
     /// follows the log.
     public @Nullable Failure outage() {
-        return hasStopped() ? STOPPED : null;
+        return hasStopped() ? Objects.requireNonNullElse(stall(), STOPPED) : null;
+    }
+
+    /// Why not even deletes are committed: the quorum needs a voter that has stopped following. Otherwise null.
+    public @Nullable Failure stall() {
+        if (baseline == null && reports.isEmpty()) {
+            return null;
+        }
+        Set<Long> voters = engine.group().voters();
+        List<Long> stopped = voters.stream().filter(this::isStuck).sorted().toList();
+        long following = voters.stream()
+                .filter(member -> !stopped.contains(member))
+                .filter(member -> member == setup.self || setup.outbox.isConnected(member))
+                .count();
+        if (stopped.isEmpty() || following > voters.size() / 2) {
+            return null;
+        }
+        return new Failure(
+                ErrorCode.RAFT_INTERNAL,
+                ("etcdserver: no quorum can commit writes or deletes: member %x has no memory left, and has stopped"
+                                + " following the log; start the voters that are down, or restart it with a larger heap (-Xmx)")
+                        .formatted(stopped.getFirst()),
+                0);
+    }
+
+    // One that the keys fit again is about to get a snapshot.
+    private boolean isStuck(long member) {
+        if (member == setup.self) {
+            return hasStopped();
+        }
+        Report report = reports.get(member);
+        return report != null && report.stoppedAt != FOLLOWING && store.root().weight() > report.weightLimit;
     }
 
     /// Whether this member takes no more entries.
@@ -243,13 +279,15 @@ public final class MemoryQuorum {
 
     private void logChange() {
         Failure refusal = refusal();
-        String state = refusal == null ? "" : refusal.equals(STOPPED) ? "all writes" : "writes that add data";
+        boolean stalled = stall() != null;
+        String writes = stalled ? "all writes of the cluster" : hasStopped() ? "all writes" : "writes that add data";
+        String state = refusal == null ? "" : writes;
         if (!state.equals(logged)) {
             logged = state;
             if (refusal == null) {
                 LOG.info("writes are accepted again");
             } else {
-                LOG.warn("{} are rejected reason=\"{}\"", state, refusal.cause());
+                LOG.warn("{} {} reason=\"{}\"", state, stalled ? "fail" : "are rejected", refusal.cause());
             }
         }
     }

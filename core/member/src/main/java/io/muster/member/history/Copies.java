@@ -36,7 +36,8 @@ final class Copies {
     private volatile long startedAt;
     private volatile @Nullable Report report;
 
-    private record Report(Problem problem, long nanos) {}
+    /// @param awaited the member that the report asks to start; 0 if it names none
+    private record Report(Problem problem, long awaited, long nanos) {}
 
     Copies(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -65,6 +66,10 @@ final class Copies {
     /// Notes that a member is connected, and has not claimed another history.
     void sawMember(long id) {
         lastContact.put(id, nanoTime.getAsLong());
+        Report last = report;
+        if (last != null && last.awaited() == id) {
+            report = null;
+        }
     }
 
     /// Whether a member that does not respond may just be restarting.
@@ -80,14 +85,26 @@ final class Copies {
         report(
                 describe(copy) + "a copy of the data directory of member " + Long.toHexString(origin),
                 "stop that cluster, and keep clients away from it. For a drill, start from etcdctl backup, which"
-                        + " assigns new IDs");
+                        + " assigns new IDs",
+                0);
     }
 
     /// Records that the other side is a copy only if the member `origin` returns.
     void suspect(Side forced, long origin) {
         report(
                 describe(forced) + "the data of member " + Long.toHexString(origin) + ", which does not respond",
-                "if that was a copy, start the original member, or this side will be fenced; otherwise stop this side");
+                "if that was a copy, start the original member, or this side will be fenced; otherwise stop this side",
+                origin);
+    }
+
+    /// Records that the member `origin` is connected, but cannot be asked whether the other side is its copy.
+    void unconfirmed(Side forced, long origin) {
+        report(
+                describe(forced) + "the data of member " + Long.toHexString(origin)
+                        + ", which is connected, but unreachable at its peer URL",
+                "if that was a copy, stop that cluster, or open the member's peer port so that the copy is fenced;"
+                        + " otherwise stop this side",
+                0);
     }
 
     /// The finding for `doctor`, while such a side keeps calling.
@@ -98,15 +115,16 @@ final class Copies {
     }
 
     private static String describe(Side forced) {
-        return "a second cluster runs with this cluster's ID: it was forced at "
+        return "a second cluster runs with this cluster's ID, or did within the last "
+                + Duration.ofNanos(REPORT_NANOS).toSeconds() + " s: it was forced at "
                 + Instant.ofEpochMilli(forced.precedence().sinceMillis()) + " from ";
     }
 
-    private void report(String problem, String remedy) {
+    private void report(String problem, String remedy, long awaited) {
         Problem found = new Problem(false, "copy", "", problem, remedy);
         if (warning().filter(found::equals).isEmpty()) {
             LOG.warn("{}", found.line());
         }
-        report = new Report(found, nanoTime.getAsLong());
+        report = new Report(found, awaited, nanoTime.getAsLong());
     }
 }

@@ -36,10 +36,10 @@ public final class OwnPrecedence {
         return current;
     }
 
-    /// Why this member refuses writes; empty when it does not.
-    public String fence() {
+    /// Adds this member's fence, if it has one.
+    public Divergence addFenceTo(Divergence divergence) {
         Precedence.Fence fence = current.fence();
-        return fence == null ? "" : fence.reason();
+        return fence == null ? divergence : divergence.withFence(fence.reason(), fence.origin());
     }
 
     /// Changes and saves it. Waits for the disk.

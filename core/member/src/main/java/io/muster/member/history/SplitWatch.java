@@ -253,7 +253,11 @@ public final class SplitWatch {
             if (!tookItsPlace
                     && copies.isAwaited(origin)
                     && !setup.known().gone().isDone()) {
-                copies.suspect(forced, origin);
+                if (isPresent(origin)) {
+                    copies.unconfirmed(forced, origin);
+                } else {
+                    copies.suspect(forced, origin);
+                }
             } else {
                 yieldTo(forced);
             }

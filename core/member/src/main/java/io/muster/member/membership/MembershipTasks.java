@@ -116,7 +116,12 @@ public final class MembershipTasks {
                 setup.scheduler());
         this.absences = new Absences(initial.self().id(), engine, links, election, setup.scheduler());
         this.succession = new Succession(
-                engine, store, keyspace, id -> remove(id, true, keyspace::propose), election, setup.scheduler());
+                engine,
+                store,
+                keyspace,
+                id -> remove(id, ReconfigCheck.ALL, keyspace::propose),
+                election,
+                setup.scheduler());
         this.provisional = new ProvisionalVoter(store::members, store::cluster, known.founders());
         this.reconfiguration = new Reconfiguration(
                 initial.self().id(),
@@ -132,19 +137,20 @@ public final class MembershipTasks {
 
     /// See [io.muster.member.MemberAdministration#change(MemberChange)].
     public CompletableFuture<CommandOutcome> change(MemberChange change) {
-        return clients.onceCaughtUp(() -> propose(change), failure -> failure);
+        return clients.onceCaughtUp(() -> propose(change, reconfigCheck), failure -> failure);
     }
 
     /// See [io.muster.member.MemberAdministration#changeForV3].
     public CompletableFuture<CommandOutcome> changeForV3(MemberChange change) {
-        return clients.onceCaughtUp(() -> propose(change, reconfigCheck != ReconfigCheck.NONE), failure -> failure);
+        ReconfigCheck check = reconfigCheck == ReconfigCheck.NONE ? ReconfigCheck.NONE : ReconfigCheck.ALL;
+        return clients.onceCaughtUp(() -> propose(change, check), failure -> failure);
     }
 
     /// See [io.muster.member.MemberAdministration#checkLeave].
     public CompletableFuture<CommandOutcome> checkLeave(long id) {
         return ifSafe(
                 new MemberChange.Remove(id),
-                true,
+                ReconfigCheck.ALL,
                 _ -> CompletableFuture.completedFuture(new MembershipOutcome(MemberVerdict.DONE, store.index())));
     }
 
@@ -160,7 +166,7 @@ public final class MembershipTasks {
                                 id,
                                 leaving.propose(
                                         new Command.ChangeMembers(new MemberChange.Remove(id), known.born(), true)))
-                        : remove(id, true, leaving),
+                        : remove(id, ReconfigCheck.ALL, leaving),
                 failure -> failure);
     }
 
@@ -194,7 +200,9 @@ public final class MembershipTasks {
         var command = new Command.Admit(admission, known.born());
         boolean checked = reconfigCheck == ReconfigCheck.ALL && admission.replaces() == 0 && !admission.abandons();
         return clients.onceCaughtUp(
-                () -> checked ? ifSafe(addition, true, _ -> keyspace.propose(command)) : keyspace.propose(command),
+                () -> checked
+                        ? ifSafe(addition, ReconfigCheck.ALL, _ -> keyspace.propose(command))
+                        : keyspace.propose(command),
                 failure -> failure);
     }
 
@@ -207,21 +215,18 @@ public final class MembershipTasks {
         return known.founders().size();
     }
 
-    public CompletableFuture<CommandOutcome> propose(MemberChange change) {
-        return propose(change, reconfigCheck == ReconfigCheck.ALL);
-    }
-
-    private CompletableFuture<CommandOutcome> propose(MemberChange change, boolean strict) {
+    public CompletableFuture<CommandOutcome> propose(MemberChange change, ReconfigCheck check) {
+        boolean strict = check == ReconfigCheck.ALL;
         return switch (change) {
-            case MemberChange.Remove(long id) -> remove(id, strict, keyspace::propose);
+            case MemberChange.Remove(long id) -> remove(id, check, keyspace::propose);
             case MemberChange.Promote(long id) ->
                 learners.ifInSync(id, () -> decide(change, strict))
                         .thenCompose(outcome ->
                                 groupChanges.await(group -> group.voters().contains(id), outcome));
             case MemberChange.Add(MemberInfo added) ->
-                (strict ? ifSafe(change, true, keyspace::propose) : decide(change, false))
+                (strict ? ifSafe(change, check, keyspace::propose) : decide(change, false))
                         .thenCompose(outcome -> onceProvisional(added.id(), outcome));
-            case MemberChange.AddLearner _ when strict -> ifSafe(change, true, keyspace::propose);
+            case MemberChange.AddLearner _ when strict -> ifSafe(change, check, keyspace::propose);
             default -> decide(change, strict);
         };
     }
@@ -233,8 +238,8 @@ public final class MembershipTasks {
                 : groupChanges.await(followed, outcome);
     }
 
-    private CompletableFuture<CommandOutcome> remove(long id, boolean strict, Proposal proposal) {
-        return ifSafe(new MemberChange.Remove(id), strict, command -> onceDropped(id, proposal.propose(command)));
+    private CompletableFuture<CommandOutcome> remove(long id, ReconfigCheck check, Proposal proposal) {
+        return ifSafe(new MemberChange.Remove(id), check, command -> onceDropped(id, proposal.propose(command)));
     }
 
     private CompletableFuture<CommandOutcome> onceDropped(long id, CompletableFuture<CommandOutcome> decision) {
@@ -247,12 +252,12 @@ public final class MembershipTasks {
         return keyspace.propose(new Command.ChangeMembers(change, known.born(), strict));
     }
 
-    private CompletableFuture<CommandOutcome> ifSafe(MemberChange change, boolean strict, Proposal proposal) {
+    private CompletableFuture<CommandOutcome> ifSafe(MemberChange change, ReconfigCheck check, Proposal proposal) {
         long subject = change instanceof MemberChange.Remove(long id) ? id : 0;
         return keyspace.barrier()
                 .thenCompose(failure -> failure.isPresent()
                         ? CompletableFuture.<CommandOutcome>completedFuture(failure.get())
-                        : rollCall.until(subject, attendance -> judge(change, strict, attendance))
+                        : rollCall.until(subject, attendance -> judge(change, check, attendance))
                                 .thenCompose(checked -> checked.map(done -> done.verdict() == MemberVerdict.DONE
                                                 ? proposal.propose(done.command())
                                                 : reject(change, done.verdict()))
@@ -265,8 +270,8 @@ public final class MembershipTasks {
 
     private record Checked(MemberVerdict verdict, Command.ChangeMembers command) {}
 
-    private Optional<Checked> judge(MemberChange change, boolean strict, RollCall.Attendance attendance) {
-        var guard = new QuorumGuard(store.members().knowing(known.born()), establishedVoters(), attendance, strict);
+    private Optional<Checked> judge(MemberChange change, ReconfigCheck check, RollCall.Attendance attendance) {
+        var guard = new QuorumGuard(store.members().knowing(known.born()), establishedVoters(), attendance, check);
         MemberVerdict verdict = guard.verdict(change);
         return guard.isPremature(verdict, id -> id == initial.self().id() || links.isConnected(id))
                 ? Optional.empty()

@@ -5,6 +5,7 @@ import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
+import io.muster.member.replica.ReconfigCheck;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongPredicate;
@@ -12,15 +13,15 @@ import java.util.function.LongPredicate;
 /// etcd's checks before a member is added or removed, on the members that are active now.
 ///
 /// @param voters those of the Raft group, without a [ProvisionalVoter]
-/// @param strict whether the quorum is checked; the last voter is kept in any case
-record QuorumGuard(ClusterMembers members, Set<Long> voters, RollCall.Attendance attendance, boolean strict) {
+/// @param check [ReconfigCheck#DEFAULT] checks only removals; the last voter is kept in any case
+record QuorumGuard(ClusterMembers members, Set<Long> voters, RollCall.Attendance attendance, ReconfigCheck check) {
     /// The change to decide on. The removal of a voter names the active ones, so that the log can repeat the check.
     MemberChange withAttendance(MemberChange change) {
         if (!(change instanceof MemberChange.Remove(long id)) || !voters.contains(id)) {
             return change;
         }
         // The removal of a member that is down costs no active voter.
-        Set<Long> active = strict && !attendance.subjectDown() ? attendance.active() : voters;
+        Set<Long> active = check != ReconfigCheck.NONE && !attendance.subjectDown() ? attendance.active() : voters;
         return new MemberChange.RemoveVoter(
                 id,
                 voters.stream().filter(active::contains).sorted().toList(),
@@ -31,9 +32,10 @@ record QuorumGuard(ClusterMembers members, Set<Long> voters, RollCall.Attendance
     }
 
     MemberVerdict verdict(MemberChange change) {
-        MemberVerdict verdict = members.decide(withAttendance(change), strict).verdict();
+        MemberVerdict verdict =
+                members.decide(withAttendance(change), isStrict()).verdict();
         boolean adds = change instanceof MemberChange.Add || change instanceof MemberChange.AddLearner;
-        return verdict == MemberVerdict.DONE && strict && adds && !hasQuorumWithOneMore()
+        return verdict == MemberVerdict.DONE && isStrict() && adds && !hasQuorumWithOneMore()
                 ? MemberVerdict.UNHEALTHY
                 : verdict;
     }
@@ -51,13 +53,17 @@ record QuorumGuard(ClusterMembers members, Set<Long> voters, RollCall.Attendance
 
     /// The log entry for a change that has passed.
     Command.ChangeMembers command(MemberChange change, List<MemberInfo> founders, int clusterVersion) {
-        var command = new Command.ChangeMembers(withAttendance(change), founders, strict);
+        var command = new Command.ChangeMembers(withAttendance(change), founders, isStrict());
         if (command.change() instanceof MemberChange.RemoveVoter && command.clusterVersion() > clusterVersion) {
             // The older entry has only its strict form to keep concurrent removals from taking the last voter.
             return new Command.ChangeMembers(
-                    change, founders, strict || members.decide(change, true).verdict() == MemberVerdict.DONE);
+                    change, founders, isStrict() || members.decide(change, true).verdict() == MemberVerdict.DONE);
         }
         return command;
+    }
+
+    private boolean isStrict() {
+        return check == ReconfigCheck.ALL;
     }
 
     private boolean isSettled(MemberInfo member) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param lacksLog whether it started without data and does not count for a quorum yet
 /// @param maxVersion the highest cluster version that it supports
 /// @param refusesWrites whether it lacks the disk space or memory for writes
+/// @param full whether it has stopped following the log for lack of memory; false from releases up to 0.3.0
 /// @param diskPercent the used share of its fullest disk
 /// @param quotaPercent the used share of its v3 quota; 0 without one
 /// @param alarms the names of the active v3 alarms
@@ -34,6 +35,7 @@ public record Vitals(
         boolean lacksLog,
         int maxVersion,
         boolean refusesWrites,
+        boolean full,
         int diskPercent,
         int quotaPercent,
         List<String> alarms,

@@ -27,7 +27,7 @@ public record RaftSettings(
 
     /// The settings of a server without flags.
     public static final RaftSettings DEFAULT = new RaftSettings(
-            Duration.ofMillis(100), Duration.ofSeconds(1), 10_000, Store.DEFAULT_HISTORY_SIZE, ReconfigCheck.V3_ONLY);
+            Duration.ofMillis(100), Duration.ofSeconds(1), 10_000, Store.DEFAULT_HISTORY_SIZE, ReconfigCheck.DEFAULT);
 
     /// Settings that do not hold the cluster version back.
     public RaftSettings(

@@ -1,6 +1,7 @@
 package io.muster.member.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.membership.MemberInfo;
@@ -27,6 +28,7 @@ class ExaminationTest {
         boolean connected = true;
         boolean learner;
         boolean refuses;
+        boolean full;
         boolean lacksLog;
         long index = INDEX;
         long skew;
@@ -56,6 +58,7 @@ class ExaminationTest {
                     lacksLog,
                     3,
                     refuses,
+                    full,
                     disk,
                     quota,
                     alarms,
@@ -117,7 +120,7 @@ class ExaminationTest {
         assertEquals("warning auth-v2, warning auth-v3", findings(third -> third.open = List.of("v2", "v3")));
         assertEquals("warning auth-peer", findings(third -> third.warnings = List.of(Exposure.PEER.warning())));
         assertEquals("error quorum", findings(false, Divergence.NONE, new Report()));
-        assertEquals("error fenced", findings(false, Divergence.NONE.withFence("the cause"), new Report()));
+        assertEquals("error fenced", findings(false, Divergence.NONE.withFence("the cause", 0), new Report()));
         assertEquals("error divergence 3", findings(true, new Divergence(Set.of(3L), Set.of(), false), new Report()));
     }
 
@@ -128,6 +131,43 @@ class ExaminationTest {
         assertTrue(down(new CallingPeer("", 3)).problem().contains("restart loop"));
         assertTrue(down(new CallingPeer("", 2)).remedy().startsWith("start its service"));
         assertEquals("warning restarts 3", findings(third -> third.caller = new CallingPeer("10.0.0.3", 3)));
+    }
+
+    @Test
+    void advisesDeletesOnlyWhileAQuorumFollowsTheLog() {
+        Report full = new Report();
+        full.full = true;
+        full.index = 1;
+        assertEquals("error writes-refused 3", findings(true, Divergence.NONE, full));
+        assertTrue(remedies(Divergence.NONE, new Report(), new Report(), full).contains("delete v2 keys"));
+
+        Report refusing = new Report();
+        refusing.refuses = true;
+        refusing.trouble = "stalled";
+        Report down = new Report();
+        down.connected = false;
+        String remedies = remedies(Divergence.NONE, refusing, down, full);
+        assertTrue(remedies.startsWith("quorum: start the voters that are down"), remedies);
+        for (String futile : List.of("delete", "without a restart", "member remove", "recover")) {
+            assertFalse(remedies.contains(futile), remedies);
+        }
+    }
+
+    @Test
+    void offersTheOriginalMemberFirstIfThatLiftsTheFence() {
+        Report sound = new Report();
+        String liftable = remedies(Divergence.NONE.withFence("the cause", 0xa3), sound, sound, sound);
+        assertTrue(liftable.matches(".*start the original member a3.*etcdctl recover.*"), liftable);
+        assertFalse(remedies(Divergence.NONE.withFence("the cause", 0), sound, sound, sound)
+                .contains("original"));
+    }
+
+    private static String remedies(Divergence divergence, Report first, Report second, Report third) {
+        var members = List.of(first.as(1), second.as(2), third.as(3));
+        return new Examination(true, INDEX, divergence, Set.of(1L, 2L, 3L), members, 3, null, List.of())
+                .findings().stream()
+                        .map(found -> found.check() + ": " + found.remedy())
+                        .collect(Collectors.joining("\n"));
     }
 
     @Test

@@ -40,7 +40,7 @@ record RaftFlags(FlagValues values, Consumer<String> faults) {
 
     private ReconfigCheck reconfigCheck() {
         if (!values.isGiven("strict-reconfig-check")) {
-            return ReconfigCheck.V3_ONLY;
+            return ReconfigCheck.DEFAULT;
         }
         return values.isOn("strict-reconfig-check") ? ReconfigCheck.ALL : ReconfigCheck.NONE;
     }

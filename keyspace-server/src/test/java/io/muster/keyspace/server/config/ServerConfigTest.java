@@ -43,7 +43,7 @@ class ServerConfigTest {
 
     @Test
     void onlyV3ChangesAreCheckedUnlessTheFlagIsGiven() throws StartFailure {
-        assertEquals(ReconfigCheck.V3_ONLY, parse().raft().reconfigCheck());
+        assertEquals(ReconfigCheck.DEFAULT, parse().raft().reconfigCheck());
         assertEquals(ReconfigCheck.ALL, parse("--strict-reconfig-check").raft().reconfigCheck());
         assertEquals(
                 ReconfigCheck.NONE,

@@ -20,6 +20,7 @@ import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.mvcc.api.Result;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,6 +97,27 @@ class MemoryQuorumTest {
         cluster.runFor(2);
 
         assertRefused("no memory left on a quorum of members", set(large));
+        assertInstanceOf(Event.class, submit(large, new Command.Delete(DIRECTORY, true, true)));
+        awaitRecovery();
+    }
+
+    @Test
+    void noMemberAdvisesDeletesWhileTheQuorumNeedsOneThatIsTooFarBehind() {
+        start(2, 1);
+        fill(2 * KEYS_PER_HEAP);
+        assertFalse(large.member().disk().stalled());
+        assertRefused("use another member to delete keys", set(small));
+        cluster.member(3).kill();
+        cluster.runFor(5);
+
+        assertInstanceOf(Failure.class, submit(large, new Command.Delete(key(0), false, false)));
+        for (SimulatedMember member : List.of(small, large)) {
+            assertRefused("no quorum can commit writes or deletes: member 1 ", set(member));
+            assertTrue(member.member().disk().stalled());
+        }
+
+        cluster.member(3).start();
+        cluster.await("the stall to end", () -> large.member().disk().refusal() == null);
         assertInstanceOf(Event.class, submit(large, new Command.Delete(DIRECTORY, true, true)));
         awaitRecovery();
     }

@@ -425,7 +425,7 @@ final class SimulatedMember {
                         ELECTION_TIMEOUT,
                         world.sizes().snapshotCount(),
                         WATCH_HISTORY,
-                        ReconfigCheck.V3_ONLY,
+                        ReconfigCheck.DEFAULT,
                         maxVersion,
                         CheckSettings.DEFAULT),
                 PeerPort.of(List.of(), null),

@@ -154,7 +154,7 @@ public final class EtcdFlags {
                         "strict-reconfig-check",
                         SWITCH,
                         "false",
-                        "reject reconfigurations that would lose quorum; v3 calls are checked unless this is explicitly false"),
+                        "reject reconfigurations that would lose quorum; removals and v3 calls are checked unless this is explicitly false"),
                 obeyed("force-new-cluster", SWITCH, "false", "start a new single-member cluster from existing data"));
     }
 
