@@ -6,11 +6,15 @@ import io.muster.client.HttpRequest;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.MembersJson;
 import io.muster.keyspace.wire.V2Request;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /// The `member` commands.
 record MemberCommands(AdminClient api, Terminal terminal) {
+    // Before it rejects a removal, a member waits two election timeouts for the others.
+    private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(10);
+
     private static final String PATH = "/v2/members";
 
     ExitCode list() throws CommandFailure {
@@ -59,7 +63,7 @@ record MemberCommands(AdminClient api, Terminal terminal) {
             throw new CommandFailure(
                     ExitCode.BAD_ARGUMENTS, "Couldn't find a member in the cluster with an ID of " + id + ".");
         }
-        api.ask(HttpRequest.delete(PATH + "/" + id));
+        new AdminClient(api.cluster().waitingAtLeast(REMOVAL_TIMEOUT)).ask(HttpRequest.delete(PATH + "/" + id));
         terminal.printLine("Removed member " + id + " from cluster");
         return ExitCode.OK;
     }

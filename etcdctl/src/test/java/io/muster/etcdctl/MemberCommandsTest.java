@@ -4,9 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import io.muster.embedded.FaultProxy;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -82,6 +86,27 @@ class MemberCommandsTest {
         assertTrue(
                 member.requests().contains("PUT /v2/members/abc {\"peerURLs\":[\"http://q:1\",\"http://q:2\"]}"),
                 member.requests()::toString);
+    }
+
+    @Test
+    void removeOutwaitsTheMembersCheck() throws IOException {
+        HttpServer server = HttpServer.create();
+        server.createContext("/v2/members/beef", exchange -> {
+            // Longer than --timeout.
+            new CompletableFuture<>()
+                    .completeOnTimeout("", 1500, TimeUnit.MILLISECONDS)
+                    .join();
+            exchange.sendResponseHeaders(204, -1);
+            exchange.close();
+        });
+        try (FaultProxy slow = FaultProxy.at(server)) {
+            assertEquals(
+                    new CommandLine(0, "Removed member beef from cluster\n", ""),
+                    CommandLine.run(
+                            Map.of("ETCDCTL_ENDPOINTS", slow.url()),
+                            "",
+                            List.of("--timeout=1s", "member", "remove", "beef")));
+        }
     }
 
     @Test
