@@ -20,7 +20,7 @@ record CommitHint(AppendEntriesFailureResponse response, long committed, List<Lo
     /// Adds this member's hint to a rejection, and returns any other message as it is.
     static RaftMessage addTo(RaftMessage message, EngineNode node) {
         return message instanceof AppendEntriesFailureResponse response
-                ? new CommitHint(response, node.commitIndex(), LogPositions.uncommittedTermEnds(node, MAX_TERMS))
+                ? new CommitHint(response, node.commitIndex(), EngineLog.uncommittedTermEnds(node, MAX_TERMS))
                 : message;
     }
 
@@ -28,7 +28,7 @@ record CommitHint(AppendEntriesFailureResponse response, long committed, List<Lo
     /// with entries of the same term match up to the last one that both have, because one leader wrote them.
     long lastMatch(EngineNode leader) {
         for (LogPosition end : uncommitted.reversed()) {
-            long index = LogPositions.lastIndexUpTo(leader, end.term(), end.index());
+            long index = EngineLog.lastIndexUpTo(leader, end.term(), end.index());
             if (leader.termOf(index) == end.term()) {
                 return Math.max(committed, index);
             }

@@ -98,7 +98,7 @@ final class EmptyLog {
     }
 
     boolean mayStand() {
-        return counts() || reachesFormerEnd(LogPositions.end(node));
+        return counts() || reachesFormerEnd(EngineLog.end(node));
     }
 
     private boolean reachesFormerEnd(LogPosition end) {

@@ -303,7 +303,7 @@ public final class MicroRaftEngine implements RaftEngine {
 
     @Override
     public LogPosition end() {
-        return LogPositions.end(node);
+        return EngineLog.end(node);
     }
 
     @Override

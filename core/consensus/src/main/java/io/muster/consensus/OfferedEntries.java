@@ -35,7 +35,7 @@ final class OfferedEntries {
         List<LogEntry> offered = entries.stream().map(TransferMessages::entry).toList();
         if (!entries.isEmpty()
                 && node.leader() == null
-                && !LogPositions.end(node).reaches(end)
+                && !EngineLog.end(node).reaches(end)
                 && continues(previous)
                 && offered.stream().noneMatch(this::removesThisMember)) {
             int term = Math.max(node.term(), Math.toIntExact(end.term()));

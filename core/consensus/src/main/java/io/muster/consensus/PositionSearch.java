@@ -59,7 +59,7 @@ final class PositionSearch {
 
     // A version 1 build sends no hint. It gets the log on the heap, unless it rejects that too.
     private long oldestBefore(long rejected) {
-        long oldest = LogPositions.lastIndexUpTo(node, 0, rejected) + 1;
+        long oldest = EngineLog.lastIndexUpTo(node, 0, rejected) + 1;
         return oldest < rejected ? oldest : 0;
     }
 }

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Finds positions in the engine's log.
-final class LogPositions {
-    private LogPositions() {}
+final class EngineLog {
+    private EngineLog() {}
 
     static LogPosition end(EngineNode node) {
         return new LogPosition(node.lastTerm(), node.lastIndex());
