@@ -26,15 +26,16 @@ public final class IntactLog {
     ///
     /// @return empty if they are damaged, or the member has already lost an earlier log without knowing its end
     public static Optional<IntactLog> read(MemberFiles files, Disk disk) throws IOException {
-        Optional<LogPosition> former = files.isLacking() ? files.formerEnd() : Optional.of(LogPosition.NONE);
-        if (former.isEmpty()) {
-            return Optional.empty();
-        }
         IntactLog log = new IntactLog(disk);
         SnapshotDirectory snapshots = SnapshotDirectory.open(files, disk);
         try {
             LogReader.visit(files, disk, snapshots.unneededThrough(), log::add);
         } catch (DamagedData _) {
+            return Optional.empty();
+        }
+        Optional<LogPosition> former =
+                files.isLacking() ? Storage.formerEnd(files, log.vote) : Optional.of(LogPosition.NONE);
+        if (former.isEmpty()) {
             return Optional.empty();
         }
         log.places.flushed();

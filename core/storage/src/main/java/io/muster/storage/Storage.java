@@ -105,7 +105,7 @@ public final class Storage implements AutoCloseable {
                     contents.entries(),
                     contents.committed(),
                     files.isLacking(),
-                    formerEnd(files, contents));
+                    formerEnd(files, LogRecord.Vote.last(contents.votes())));
             LOG.info(
                     "log read dir={} term={} snapshotIndex={} entries={}",
                     files.wal(),
@@ -120,11 +120,9 @@ public final class Storage implements AutoCloseable {
 
     // It is void if the vote was lost with a damaged mark, or if an earlier release has begun a repair since a first
     // start.
-    private static Optional<LogPosition> formerEnd(MemberFiles files, LogReader.Contents log) throws IOException {
+    static Optional<LogPosition> formerEnd(MemberFiles files, LogRecord.Vote vote) throws IOException {
         return files.formerEnd()
-                .filter(end -> end.equals(LogPosition.NONE)
-                        ? !files.damage().hasOld()
-                        : LogRecord.Vote.last(log.votes()).term() >= end.term());
+                .filter(end -> end.equals(LogPosition.NONE) ? !files.damage().hasOld() : vote.term() >= end.term());
     }
 
     public MemberIdentity identity() {

@@ -242,6 +242,9 @@ class DataReplacementTest {
         Files.write(member("lacking"), statement);
 
         assertEquals(Optional.empty(), formerEnd());
+        try (DataDir files = files()) {
+            assertEquals(Optional.empty(), IntactLog.read(files, new FileDisk()));
+        }
     }
 
     private Optional<LogPosition> formerEnd() {
