@@ -152,7 +152,10 @@ public final class MicroRaftEngine implements RaftEngine {
                     urgent.tick();
                     transfer.tick();
                     watchdog.progressed();
-                    store.noteApplied();
+                    // A slow leader's hand-over would wait for this fsync at each of its steps.
+                    if (!node.isHandingOver()) {
+                        store.noteApplied();
+                    }
                     store.lookForRoom();
                 },
                 settings.heartbeat());
@@ -424,7 +427,8 @@ public final class MicroRaftEngine implements RaftEngine {
 
     @Override
     public void handOverIfSlow(LongPredicate suited) {
-        leadership.handOverIfSlow(suited);
+        // Each waiting task may take another slow fsync.
+        thread.withoutQueueing(() -> leadership.handOverIfSlow(suited));
     }
 
     @Override
