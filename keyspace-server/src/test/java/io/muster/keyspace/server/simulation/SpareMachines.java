@@ -156,8 +156,14 @@ final class SpareMachines {
 
     private boolean isWhole() {
         Set<Long> voters = history().voters();
+        Set<Long> listed = new HashSet<>(image().members().present().keySet());
+        // A lost newcomer has no vote. Only the next join removes it, and none is needed if its predecessor is back.
+        long newcomer = image().cluster().plan().newcomer();
+        if (lost.contains(newcomer)) {
+            listed.remove(newcomer);
+        }
         return voters.size() == world.founders().size()
-                && voters.equals(image().members().present().keySet())
+                && voters.equals(listed)
                 && voters.stream().noneMatch(lost::contains)
                 && starting == 0;
     }
