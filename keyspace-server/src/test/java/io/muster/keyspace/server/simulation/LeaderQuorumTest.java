@@ -6,16 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The quorum check of a whole member. Member 2 is a voter, and member 3 is a learner whose responses are slow.
+/// The quorum check of a whole member. Members 2 and 3 are voters, and member 4 is a slow learner.
 class LeaderQuorumTest {
     @Test
     void aLeaderThatReachesOnlyALearnerStepsDown() {
         Simulation.Result result = Simulation.run(Schedule.parse("""
                 members 1
                 1000 add 1
-                4000 delay 3 1 500
+                2500 add 1
+                4000 delay 4 1 500
                 4000 add 1
                 4600 kill 2
+                4600 kill 3
                 6000 heal
                 """.lines().toList()));
 
