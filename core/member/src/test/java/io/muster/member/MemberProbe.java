@@ -38,8 +38,7 @@ public final class MemberProbe {
         return member.parts().members.propose(change, ReconfigCheck.NONE);
     }
 
-    /// Proposes an entry that no client waits for. Requests would share entries, so a long log would take far more
-    // work.
+    /// Proposes an entry that no client waits for. Requests would share entries, which makes a long log costly.
     public static void append(Member member, long number) {
         member.engine().propose(Operation.Batch.of(0, number, List.of(new Command.Expire())), () -> {});
     }
