@@ -12,6 +12,7 @@ import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
+import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.ClusterRecord;
@@ -352,6 +353,11 @@ public final class Member implements MemberView, AutoCloseable {
     /// Proposes the [ClusterRecord#tokenCredential], which needs `Feature.MEMBER_PLAN`. The first one stays.
     public CompletableFuture<CommandOutcome> proposeTokenCredential(String credential) {
         return parts.keyspace.propose(new Command.SetTokenCredential(credential));
+    }
+
+    /// The list to which this run of the member and its server report their lasting failures.
+    public ConditionList conditions() {
+        return parts.conditions;
     }
 
     /// Adds what only the server knows to this member's figures. The source must not block.

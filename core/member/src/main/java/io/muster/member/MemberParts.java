@@ -12,6 +12,7 @@ import io.muster.consensus.RaftEngine;
 import io.muster.host.loop.Scheduler;
 import io.muster.host.process.ProcessMeters;
 import io.muster.keyspace.Failure;
+import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.store.Store;
 import io.muster.member.apply.V3Replica;
 import io.muster.member.cluster.Membership;
@@ -63,6 +64,7 @@ final class MemberParts {
     private static final Duration TICK = Duration.ofMillis(50);
 
     final Membership membership;
+    final ConditionList conditions;
     private final RaftSettings settings;
     final Storage storage;
     final Store store;
@@ -98,6 +100,7 @@ final class MemberParts {
     /// Connects the parts. Nothing runs or listens before [#start].
     MemberParts(MemberSettings settings, Storage storage, DamageWatch damage, Machine machine, MeterRegistry meters) {
         this.scheduler = machine.scheduler();
+        this.conditions = new ConditionList(scheduler::nanoTime);
         this.appends = new AppendMeter(scheduler::nanoTime);
         this.membership = settings.membership();
         this.settings = settings.raft();

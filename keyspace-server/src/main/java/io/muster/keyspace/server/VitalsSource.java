@@ -96,7 +96,8 @@ record VitalsSource(
                         new OpenPorts(config, tls).ofMember().stream(),
                         member.copyWarning().stream(),
                         tokenWarning.get().stream(),
-                        backupWarnings.get().stream())
+                        backupWarnings.get().stream(),
+                        member.conditions().current().stream())
                 .flatMap(each -> each)
                 .toList();
     }

@@ -1,0 +1,40 @@
+package io.muster.keyspace.condition;
+
+import io.muster.keyspace.wire.Diagnosis.Problem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// The conditions of one server. Every method may be called from any thread, and none blocks.
+public final class ConditionList {
+    private final LongSupplier nanoTime;
+    private final List<JobStatus> jobs = new CopyOnWriteArrayList<>();
+    private final List<Supplier<List<Problem>>> sources = new CopyOnWriteArrayList<>();
+
+    public ConditionList(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /// Adds an entry. Each part of a job that fails and recovers independently takes its own, once.
+    public JobStatus add(BackgroundJob job) {
+        JobStatus status = new JobStatus(job, nanoTime);
+        jobs.add(status);
+        return status;
+    }
+
+    /// Adds conditions that follow from the current state, such as those of the setup.
+    ///
+    /// @param source must not block; the names of its checks must be constants, because they are metric labels
+    public void include(Supplier<List<Problem>> source) {
+        sources.add(source);
+    }
+
+    public List<Problem> current() {
+        List<Problem> found = new ArrayList<>();
+        sources.forEach(source -> found.addAll(source.get()));
+        jobs.forEach(job -> job.condition().ifPresent(found::add));
+        return found.stream().distinct().toList();
+    }
+}
