@@ -272,7 +272,8 @@ public final class QuorumRecovery implements AutoCloseable {
                             + ". If they form a quorum with this member, start it instead. Otherwise stop them, and compare their copies with this one");
         }
         return probes.stream()
-                .filter(probe -> probe instanceof PeerProbe.Unverified && !assumeLost.contains(probe.url()))
+                .filter(probe ->
+                        !(probe instanceof PeerProbe.Responding) && probe.mayRun() && !assumeLost.contains(probe.url()))
                 .findFirst()
                 .map(probe -> "cannot tell whether a member runs at " + probe.describe()
                         + ". Stop it, or pass this member's --peer-cert-file, --peer-key-file and --peer-trusted-ca-file, or its --cluster-secret-file. If it is not a member, pass --assume-lost "

@@ -1,11 +1,13 @@
 package io.muster.member.cluster;
 
 import io.muster.common.os.Reason;
+import io.muster.common.tls.TlsRefusal;
 import io.muster.http.client.RequestFailure;
 import io.muster.http.client.WebClient;
 import io.muster.keyspace.membership.MemberInfo;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -25,8 +27,53 @@ public sealed interface PeerProbe {
     /// Nothing accepts connections there.
     record Unreachable(String url, String reason) implements PeerProbe {}
 
-    /// Something accepts connections, and may be a member: for example, it hangs or rejects the certificate.
-    record Unverified(String url, String reason) implements PeerProbe {}
+    /// One side did not accept the other. It may be a healthy member.
+    record RefusedByTls(String url, TlsRefusal cause, String reason) implements PeerProbe {}
+
+    /// Something accepts connections but gives no usable response. It may be a member that hangs.
+    record Unknown(String url, String reason) implements PeerProbe {}
+
+    /// Another member or cluster responded than the expected one. Only [#expecting] gives this result.
+    record OtherMember(String url, RunningCluster cluster) implements PeerProbe {}
+
+    /// Asks all peer URLs of one member, and returns the strongest sign that it runs.
+    static PeerProbe of(WebClient http, long clusterId, MemberInfo member) throws InterruptedException {
+        return about(at(http, member.peerUrls()), clusterId, member);
+    }
+
+    /// The strongest sign that this member runs, among the results for its peer URLs.
+    static PeerProbe about(List<PeerProbe> probes, long clusterId, MemberInfo member) {
+        return probes.stream()
+                .filter(probe -> member.peerUrls().contains(probe.url()))
+                .map(probe -> probe.expecting(clusterId, member.id()))
+                .max(Comparator.comparingInt(PeerProbe::strength))
+                .orElseGet(() -> new Unknown(String.join(",", member.peerUrls()), "it was not asked"));
+    }
+
+    /// What this result shows of one member. It stays [Responding] only if that member responded.
+    default PeerProbe expecting(long clusterId, long memberId) {
+        if (!(this instanceof Responding(String url, RunningCluster found))) {
+            return this;
+        }
+        if (found.clusterId() == clusterId && found.memberId() == 0) {
+            return new Unknown(url, "a member of the cluster responds, but does not send its ID");
+        }
+        return found.clusterId() == clusterId && found.memberId() == memberId ? this : new OtherMember(url, found);
+    }
+
+    /// False only if the result shows that the expected member does not run at this URL.
+    default boolean mayRun() {
+        return !(this instanceof Unreachable || this instanceof OtherMember);
+    }
+
+    /// The result of a request to a peer URL that got no response.
+    static PeerProbe failed(String url, RequestFailure failure) {
+        return switch (failure.kind()) {
+            case RequestFailure.Unreachable _ -> new Unreachable(url, failure.reason());
+            case RequestFailure.RefusedByTls(TlsRefusal cause) -> new RefusedByTls(url, cause, failure.reason());
+            case RequestFailure.Unknown _ -> new Unknown(url, failure.reason());
+        };
+    }
 
     /// Asks all peer URLs of these members at once.
     static List<PeerProbe> all(WebClient http, List<MemberInfo> members) throws InterruptedException {
@@ -61,8 +108,22 @@ public sealed interface PeerProbe {
                     case Responding found ->
                         "cluster " + Long.toHexString(found.cluster().clusterId());
                     case Unreachable failed -> failed.reason();
-                    case Unverified failed -> failed.reason();
+                    case RefusedByTls failed -> failed.reason();
+                    case Unknown failed -> failed.reason();
+                    case OtherMember(String _, RunningCluster found) ->
+                        (found.memberId() == 0 ? "a member" : "member " + Long.toHexString(found.memberId()))
+                                + " of cluster " + Long.toHexString(found.clusterId()) + " responds instead";
                 };
+    }
+
+    private static int strength(PeerProbe probe) {
+        return switch (probe) {
+            case Responding _ -> 4;
+            case RefusedByTls _ -> 3;
+            case Unknown _ -> 2;
+            case OtherMember _ -> 1;
+            case Unreachable _ -> 0;
+        };
     }
 
     // The first connection of a new process can time out although the member runs.
@@ -75,9 +136,9 @@ public sealed interface PeerProbe {
         try {
             return new Responding(url, RunningCluster.ask(http, url, TIMEOUT));
         } catch (RequestFailure e) {
-            return e.isUnreachable() ? new Unreachable(url, e.reason()) : new Unverified(url, e.reason());
+            return failed(url, e);
         } catch (IOException | IllegalArgumentException e) {
-            return new Unverified(url, Reason.of(e));
+            return new Unknown(url, Reason.of(e));
         }
     }
 }

@@ -126,9 +126,7 @@ public final class AutoJoin {
     }
 
     private static void refuseTlsFailure(ServerConfig config, Sighting seen) throws StartFailure {
-        if (seen.probes().stream()
-                .anyMatch(probe -> probe instanceof PeerProbe.Unverified found
-                        && found.reason().startsWith("TLS"))) {
+        if (seen.probes().stream().anyMatch(PeerProbe.RefusedByTls.class::isInstance)) {
             throw new StartFailure("cannot join: cannot tell whether the cluster runs " + seen.describe() + "; correct "
                     + config.tls().peerSettingsName());
         }

@@ -255,13 +255,9 @@ public final class Joiner implements AutoCloseable {
 
     // A paused member accepts connections. So does a relay in front of this server's own peer URL.
     private boolean mayBeLive(PeerProbe probe, JoinPlan plan) {
-        return switch (probe) {
-            // After readdress, another member may have taken over the URL.
-            case PeerProbe.Responding(String _, RunningCluster found) ->
-                found.clusterId() == plan.clusterId() && (found.memberId() == 0 || found.memberId() == plan.replaces());
-            case PeerProbe.Unverified _ -> !config.peerUrls().contains(probe.url());
-            case PeerProbe.Unreachable _ -> false;
-        };
+        // After readdress, another member may have taken over the URL.
+        return probe.expecting(plan.clusterId(), plan.replaces()).mayRun()
+                && (probe instanceof PeerProbe.Responding || !config.peerUrls().contains(probe.url()));
     }
 
     private Optional<Result> waitBecause(String reason) {

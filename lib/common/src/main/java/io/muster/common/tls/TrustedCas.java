@@ -53,7 +53,8 @@ public record TrustedCas(Set<X509Certificate> certificates) {
         }
         verify(chain, SERVER_AUTH, commonName);
         if (!names.match(host)) {
-            throw new CertificateException("x509: certificate is valid for " + names + ", not " + host);
+            throw new RefusedCertificate(
+                    new TlsRefusal.WrongName(), "x509: certificate is valid for " + names + ", not " + host, null);
         }
     }
 
@@ -61,9 +62,13 @@ public record TrustedCas(Set<X509Certificate> certificates) {
     private void verify(List<X509Certificate> chain, String usage, List<String> otherHosts)
             throws CertificateException {
         X509Certificate leaf = chain.getFirst();
-        requireUsable(leaf, usage);
         if (certificates.contains(leaf)) {
+            requireUsable(leaf, usage);
             return;
+        }
+        // The dates of a stranger's certificate say nothing about the clocks of this cluster.
+        if (certificates.stream().anyMatch(ca -> namesIssuer(chain, ca))) {
+            requireUsable(leaf, usage);
         }
         List<X509Certificate> usable = new ArrayList<>();
         for (X509Certificate certificate : chain) {
@@ -73,7 +78,7 @@ public record TrustedCas(Set<X509Certificate> certificates) {
         }
         CertificateException failure = null;
         for (X509Certificate ca : certificates) {
-            if (usable.stream().anyMatch(each -> each.getIssuerX500Principal().equals(ca.getSubjectX500Principal()))) {
+            if (namesIssuer(usable, ca)) {
                 try {
                     requireSigner(ca, usage);
                     requirePermittedNames(ca, leaf, otherHosts);
@@ -87,10 +92,17 @@ public record TrustedCas(Set<X509Certificate> certificates) {
         if (failure != null) {
             throw failure;
         }
-        throw new CertificateException(UNKNOWN_CA
-                + DerivedCaName.of(leaf.getIssuerX500Principal())
-                        .map(issuer -> ": " + issuer.mismatch(certificates))
-                        .orElse(""));
+        throw new RefusedCertificate(
+                new TlsRefusal.UnknownCa(),
+                UNKNOWN_CA
+                        + DerivedCaName.of(leaf.getIssuerX500Principal())
+                                .map(issuer -> ": " + issuer.mismatch(certificates))
+                                .orElse(""),
+                null);
+    }
+
+    private static boolean namesIssuer(List<X509Certificate> chain, X509Certificate ca) {
+        return chain.stream().anyMatch(each -> each.getIssuerX500Principal().equals(ca.getSubjectX500Principal()));
     }
 
     /// Checks the validity period and the extended key usage.
@@ -99,8 +111,13 @@ public record TrustedCas(Set<X509Certificate> certificates) {
         Instant until = certificate.getNotAfter().toInstant();
         Instant now = Instant.now();
         if (now.isBefore(from) || now.isAfter(until)) {
-            throw new CertificateException("x509: certificate has expired or is not yet valid: "
-                    + certificate.getSubjectX500Principal() + " is valid from " + from + " until " + until);
+            boolean derived =
+                    DerivedCaName.of(certificate.getIssuerX500Principal()).isPresent();
+            throw new RefusedCertificate(
+                    new TlsRefusal.OutsideValidity(from, until, now, derived),
+                    "x509: certificate has expired or is not yet valid: " + certificate.getSubjectX500Principal()
+                            + " is valid from " + from + " until " + until,
+                    null);
         }
         if (!allows(certificate, usage)) {
             throw new CertificateException("x509: certificate specifies an incompatible key usage: "
@@ -167,7 +184,7 @@ public record TrustedCas(Set<X509Certificate> certificates) {
             parameters.addCertStore(CertStore.getInstance("Collection", new CollectionCertStoreParameters(chain)));
             CertPathBuilder.getInstance("PKIX").build(parameters);
         } catch (GeneralSecurityException e) {
-            throw new CertificateException(UNKNOWN_CA, e);
+            throw new RefusedCertificate(new TlsRefusal.UnknownCa(), UNKNOWN_CA, e);
         }
     }
 }

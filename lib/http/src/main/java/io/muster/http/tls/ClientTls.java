@@ -1,5 +1,6 @@
 package io.muster.http.tls;
 
+import io.muster.common.tls.PlainUrlRefused;
 import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.TlsSource;
 import io.muster.common.tls.UnusableTls;
@@ -120,7 +121,7 @@ public final class ClientTls {
     /// Refuses a plain URL if the servers must prove that they have the cluster secret.
     public void requireAllowed(boolean secure) throws SSLException {
         if (!secure && !files.allowsPlain()) {
-            throw new SSLException("a server with a cluster secret connects to https URLs only");
+            throw new PlainUrlRefused();
         }
     }
 
