@@ -7,6 +7,7 @@ import io.muster.keyspace.Node;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.member.cluster.PublishedCluster;
+import io.muster.member.cluster.SignedLines;
 import io.muster.member.cluster.TokenCredential;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ record PublicationRules(TokenContents contents) {
         if (parsed.isEmpty()) {
             return reject(
                     ErrorCode.INVALID_FIELD,
-                    "the value is not a cluster's signed list of members, of at most " + PublishedCluster.BYTES_MAX
+                    "the value is not a cluster's signed list of members, of at most " + SignedLines.BYTES_MAX
                             + " bytes");
         }
         PublishedCluster next = parsed.get();

@@ -40,7 +40,12 @@ public record TokenCredential(String text) {
 
     /// The text of a publication, with its signature.
     public String sign(PublishedCluster cluster) {
-        String signed = cluster.toText();
+        return sign(cluster.lines());
+    }
+
+    /// These lines, with their signature.
+    public String sign(SignedLines lines) {
+        String signed = lines.text();
         try {
             Signature signature = Signature.getInstance(ALGORITHM);
             signature.initSign(KeyFactory.getInstance(ALGORITHM)
