@@ -60,6 +60,7 @@ spec:
           {{- end }}
           env:
             - {name: ETCD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: MUSTER_NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
             - {name: ETCD_JOIN, value: kubernetes}
             - {name: ETCD_COMPAT, value: {{ quote .Values.compat }}}
             - {name: ETCD_DATA_DIR, value: /var/lib/etcd/data}

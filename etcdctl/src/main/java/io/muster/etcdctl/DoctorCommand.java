@@ -11,6 +11,7 @@ import io.muster.common.os.MemberRefusal;
 import io.muster.common.os.Reason;
 import io.muster.keyspace.wire.Diagnosis;
 import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.keyspace.wire.Diagnosis.Scope;
 import io.muster.keyspace.wire.Exposure;
 import io.muster.keyspace.wire.MalformedBytesException;
 import java.io.IOException;
@@ -53,6 +54,17 @@ final class DoctorCommand {
     /// @param responded whether a server has sent any HTTP response
     private record Visit(String url, @Nullable Diagnosis diagnosis, String failure, boolean responded) {}
 
+    /// The outcome. Without findings and notes, it is the promise.
+    private record Verdict(List<Problem> findings, List<Problem> notes) {
+        long errors() {
+            return findings.stream().filter(Problem::error).count();
+        }
+
+        boolean isPromise() {
+            return findings.isEmpty() && notes.isEmpty();
+        }
+    }
+
     /// @param guessed whether the endpoints are the default ones, of which a member may listen on only one
     DoctorCommand(Cluster cluster, boolean guessed, Terminal terminal) {
         this.guessed = guessed;
@@ -60,26 +72,26 @@ final class DoctorCommand {
         this.terminal = terminal;
     }
 
-    ExitCode run(String format) throws CommandFailure, InterruptedException {
+    /// @param strict whether to fail unless the promise is given
+    ExitCode run(String format, boolean strict) throws CommandFailure, InterruptedException {
         if (!List.of("simple", "json").contains(format)) {
             throw SnapshotCommands.fault("doctor has no output format '" + format + "'; use simple or json");
         }
-        List<Problem> findings = examine();
+        Verdict verdict = examine();
         for (int attempt = 1;
                 attempt < ATTEMPTS
-                        && findings.stream()
+                        && verdict.findings().stream()
                                 .anyMatch(finding ->
                                         finding.error() && finding.check().equals(UNCHECKED));
                 attempt++) {
             Thread.sleep(PAUSE);
-            findings = examine();
+            verdict = examine();
         }
-        long errors = findings.stream().filter(Problem::error).count();
-        print(findings, errors, format);
-        return errors == 0 ? ExitCode.OK : ExitCode.CLUSTER_UNHEALTHY;
+        print(verdict, format);
+        return (strict ? verdict.isPromise() : verdict.errors() == 0) ? ExitCode.OK : ExitCode.CLUSTER_UNHEALTHY;
     }
 
-    private List<Problem> examine() throws InterruptedException {
+    private Verdict examine() throws InterruptedException {
         List<String> given = cluster.endpoints().stream().map(Endpoint::url).toList();
         List<Visit> visits = guessed ? relevant(visit(given)) : visit(given);
         Map<String, Diagnosis> views = views(visits);
@@ -97,16 +109,39 @@ final class DoctorCommand {
         // Release 0.1.0 cannot report its state.
         boolean mixed = Stream.concat(visits.stream(), further.stream())
                 .anyMatch(visit -> visit.failure().equals(NO_ROUTE));
-        return Stream.concat(
+        boolean healing = views.values().stream().anyMatch(view -> view.quorum() && view.scope() == Scope.HEALING);
+        List<Problem> findings = Stream.of(
                         visits.stream().flatMap(visit -> Stream.concat(ofEndpoint(visit).stream(), ofServer(visit))),
                         merge(views).stream()
+                                .filter(finding -> !healing || !finding.check().equals(Diagnosis.HEALING_UNCHECKED))
                                 .filter(finding ->
                                         !finding.check().equals(UNCHECKED) || !isExamined(finding.member(), views))
                                 .map(finding ->
-                                        finding.check().equals(UNCHECKED) && !mixed ? asError(finding) : finding))
+                                        finding.check().equals(UNCHECKED) && !mixed ? asError(finding) : finding),
+                        ofEarlierRelease(views).stream())
+                .flatMap(each -> each)
                 .distinct()
                 .sorted(Comparator.comparing(finding -> !finding.error()))
                 .toList();
+        // A member without a quorum may count the voters wrongly.
+        return new Verdict(
+                findings,
+                views.values().stream()
+                        .filter(Diagnosis::quorum)
+                        .flatMap(view -> view.notes().stream())
+                        .distinct()
+                        .toList());
+    }
+
+    private static Optional<Problem> ofEarlierRelease(Map<String, Diagnosis> views) {
+        return views.isEmpty() || views.values().stream().anyMatch(view -> view.scope() != Scope.NONE)
+                ? Optional.empty()
+                : Optional.of(new Problem(
+                        false,
+                        "incomplete",
+                        "",
+                        "the members run an earlier release, which does not check whether the cluster survives the loss of a machine and replaces it",
+                        "upgrade them"));
     }
 
     private static List<Visit> relevant(List<Visit> guesses) {
@@ -236,22 +271,33 @@ final class DoctorCommand {
                 .toList();
     }
 
-    private void print(List<Problem> findings, long errors, String format) {
-        long warnings = findings.size() - errors;
+    private void print(Verdict verdict, String format) {
+        List<Problem> findings = verdict.findings();
+        long warnings = findings.size() - verdict.errors();
         if (format.equals("json")) {
             JsonWriter json = new JsonWriter()
                     .open()
-                    .member("errors", errors)
+                    .member("errors", verdict.errors())
                     .member("warnings", warnings)
-                    .member("findings", findings, (out, finding) -> finding.writeTo(out));
+                    .member("findings", findings, (out, finding) -> finding.writeTo(out))
+                    .member("notes", verdict.notes(), (out, note) -> note.writeAsNote(out))
+                    .member("promise")
+                    .raw(Boolean.toString(verdict.isPromise()));
             terminal.printLine(new String(json.close().toByteArray(), StandardCharsets.UTF_8));
             return;
         }
-        for (Problem finding : findings) {
-            terminal.printLine(finding.severity() + ": " + finding.problem().replaceAll("\\p{Cc}", " "));
-            terminal.printLine("  remedy: " + finding.remedy().replaceAll("\\p{Cc}", " "));
+        findings.forEach(finding -> print(finding.severity(), finding));
+        verdict.notes().forEach(note -> print("note", note));
+        if (findings.isEmpty()) {
+            terminal.printLine(verdict.isPromise() ? "no problems found" : "no problems found, but no fault tolerance");
+        } else {
+            terminal.printLine("errors: " + verdict.errors() + ", warnings: " + warnings);
         }
-        terminal.printLine(findings.isEmpty() ? "no problems found" : "errors: " + errors + ", warnings: " + warnings);
+    }
+
+    private void print(String severity, Problem finding) {
+        terminal.printLine(severity + ": " + finding.problem().replaceAll("\\p{Cc}", " "));
+        terminal.printLine("  remedy: " + finding.remedy().replaceAll("\\p{Cc}", " "));
     }
 
     private static Map<String, Diagnosis> views(List<Visit> visits) {

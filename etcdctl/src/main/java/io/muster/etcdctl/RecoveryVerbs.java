@@ -21,8 +21,14 @@ final class RecoveryVerbs {
     static final Flag ASSUME_LOST =
             Flag.text("assume-lost", "peer URLs at which something other than a member now listens");
 
+    static final Flag STRICT = Flag.toggle("strict", "also fail on warnings, and on a cluster below three members");
+
     static final Verb.Leaf DOCTOR = new Verb.Leaf(
-            "doctor", "list the cluster's problems and their remedies", "", List.of(), (_, _) -> new Examine());
+            "doctor",
+            "list the cluster's problems and their remedies",
+            "",
+            List.of(STRICT),
+            (line, _) -> new Examine(line.isSet(STRICT)));
     static final Verb.Leaf CONFIRM_NEW = new Verb.Leaf(
             "confirm-new",
             "without a quorum, state that a member has never run, so that it counts",
@@ -58,10 +64,10 @@ final class RecoveryVerbs {
         }
     }
 
-    record Examine() implements Unsynced {
+    record Examine(boolean strict) implements Unsynced {
         @Override
         public ExitCode perform(Session session) throws CommandFailure, InterruptedException {
-            return session.doctor();
+            return session.doctor(strict);
         }
     }
 

@@ -168,8 +168,8 @@ final class Session {
                 new AdminClient(onlyV2 ? cluster : cluster.waitingAtLeast(ApiProbe.V3_TIMEOUT)), terminal);
     }
 
-    ExitCode doctor() throws CommandFailure, InterruptedException {
-        return new DoctorCommand(cluster, !options.isNamed(), terminal).run(options.output());
+    ExitCode doctor(boolean strict) throws CommandFailure, InterruptedException {
+        return new DoctorCommand(cluster, !options.isNamed(), terminal).run(options.output(), strict);
     }
 
     ConfirmNewCommand confirmNew() {

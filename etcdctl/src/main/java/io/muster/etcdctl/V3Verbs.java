@@ -63,11 +63,15 @@ final class V3Verbs {
 
     private static V3Command doctor(Terminal terminal) {
         Flag output = Flag.text("output", "the same as --write-out").withLetter("o");
-        return V3Command.leaf("doctor", RecoveryVerbs.DOCTOR.summary(), "", List.of(output), run -> {
-                    run.expect(0, 0, "doctor takes no arguments");
-                    return new DoctorCommand(run.options().cluster(run.options().endpoints(), null), false, terminal)
-                            .run(run.line().text(run.line().isGiven(output) ? output : V3Options.WRITE_OUT));
-                })
+        return V3Command.leaf(
+                        "doctor", RecoveryVerbs.DOCTOR.summary(), "", List.of(output, RecoveryVerbs.STRICT), run -> {
+                            run.expect(0, 0, "doctor takes no arguments");
+                            return new DoctorCommand(
+                                            run.options().cluster(run.options().endpoints(), null), false, terminal)
+                                    .run(
+                                            run.line().text(run.line().isGiven(output) ? output : V3Options.WRITE_OUT),
+                                            run.line().isSet(RecoveryVerbs.STRICT));
+                        })
                 .printingText();
     }
 }

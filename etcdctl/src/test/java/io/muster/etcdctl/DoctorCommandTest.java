@@ -11,6 +11,7 @@ import io.muster.client.TlsOptions;
 import io.muster.common.os.MemberRefusal;
 import io.muster.keyspace.wire.Diagnosis;
 import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.keyspace.wire.Diagnosis.Scope;
 import io.muster.keyspace.wire.Exposure;
 import io.muster.testing.Ports;
 import java.io.IOException;
@@ -71,6 +72,46 @@ class DoctorCommandTest {
 
         assertEquals(0, result.exitCode());
         assertTrue(result.out().endsWith("errors: 0, warnings: 1\n"), result.out());
+    }
+
+    @Test
+    void strictFailsUnlessThePromiseIsGiven() throws IOException {
+        var finding = new Problem(false, "any", "", "the text", "the remedy");
+        String warned = member(view(List.of(finding), List.of(), Scope.SURVIVAL));
+        String small = member(view(List.of(), List.of(finding), Scope.SURVIVAL));
+
+        assertEquals(HEALTHY, doctor(member(unchecked(List.of())), "--strict"));
+        assertEquals(0, doctor(warned).exitCode());
+        assertEquals(5, doctor(warned, "--strict").exitCode());
+        assertEquals(
+                new CommandLine(
+                        0, "note: the text\n  remedy: the remedy\nno problems found, but no fault tolerance\n", ""),
+                doctor(small));
+        assertEquals(5, doctor(small, "--strict").exitCode());
+        String json = CommandLine.run(Map.of(), "", List.of("--endpoints=" + small, "-o", "json", "doctor"))
+                .out();
+        assertTrue(
+                json.matches("(?s)\\{\"errors\":0,\"warnings\":0,\"findings\":\\[].*\"note\".*\"promise\":false}\n"),
+                json);
+    }
+
+    @Test
+    void release030GivesNoPromise() throws IOException {
+        String body = "{\"cluster\":\"c1\",\"history\":\"1\",\"quorum\":true,\"clientURLs\":[],\"findings\":[]}";
+        CommandLine result = doctor(member(Diagnosis.read(body.getBytes(StandardCharsets.UTF_8))));
+
+        assertEquals(0, result.exitCode());
+        assertTrue(
+                result.out().matches("(?s)warning: the members run an earlier release.*warnings: 1\n"), result.out());
+    }
+
+    @Test
+    void oneMemberThatHasCheckedTheHealingSuffices() throws IOException {
+        var finding = new Problem(false, Diagnosis.HEALING_UNCHECKED, "", "not checked", "ask another");
+        String plain = member(view(List.of(finding), List.of(), Scope.SURVIVAL));
+
+        assertEquals(5, doctor(plain, "--strict").exitCode());
+        assertEquals(HEALTHY, doctor(plain + "," + member(view(List.of(), List.of(), Scope.HEALING))));
     }
 
     @Test
@@ -149,7 +190,7 @@ class DoctorCommandTest {
         List<Endpoint> endpoints = Stream.of(urls).map(Endpoint::parse).toList();
         Duration timeout = Duration.ofSeconds(20);
         var cluster = new Cluster(endpoints, timeout, new TlsOptions("", "", ""), timeout, null, Cluster.Trace.NONE);
-        return new DoctorCommand(cluster, true, terminal).run("simple");
+        return new DoctorCommand(cluster, true, terminal).run("simple", false);
     }
 
     private static Diagnosis unchecked(List<String> clientUrls, String... members) {
@@ -160,7 +201,13 @@ class DoctorCommandTest {
                 clientUrls,
                 Stream.of(members)
                         .map(id -> new Problem(false, "unchecked", id, id + " has not reported", "retry"))
-                        .toList());
+                        .toList(),
+                List.of(),
+                Scope.SURVIVAL);
+    }
+
+    private static Diagnosis view(List<Problem> findings, List<Problem> notes, Scope scope) {
+        return new Diagnosis("c1", "1", true, List.of(), findings, notes, scope);
     }
 
     /// Serves these diagnoses in turn, and repeats the last one. Without any, it lacks the route.
@@ -180,7 +227,11 @@ class DoctorCommandTest {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    private static CommandLine doctor(String endpoint) {
-        return CommandLine.run(Map.of(), "", List.of("--endpoints=" + endpoint, "doctor"));
+    private static CommandLine doctor(String endpoint, String... flags) {
+        return CommandLine.run(
+                Map.of(),
+                "",
+                Stream.concat(Stream.of("--endpoints=" + endpoint, "doctor"), Stream.of(flags))
+                        .toList());
     }
 }

@@ -50,7 +50,7 @@ class V3ToolsTest {
         assertEquals(
                 "OK\n", member.run("put socket --endpoints " + socket, large).out());
         assertEquals(large + "\n", member.ok("get socket --print-value-only --endpoints " + socket));
-        assertEquals("no problems found\n", member.ok("doctor --endpoints " + socket));
+        assertTrue(member.ok("doctor --endpoints " + socket).endsWith("\nno problems found, but no fault tolerance\n"));
         assertEquals(
                 "socket\n\n",
                 member.ok("get socket --keys-only --endpoints=:"

@@ -21,8 +21,8 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.Counts;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.Survey;
-import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.cluster.FirstStartVerdict;
+import io.muster.member.cluster.Healing;
 import io.muster.member.cluster.JoinRules;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.Divergence;
@@ -58,6 +58,7 @@ import java.util.function.Supplier;
 public final class Member implements MemberView, AutoCloseable {
     private final MemberParts parts;
     private final PeerPort peerPort;
+    private volatile Optional<Healing> healing = Optional.empty();
 
     private Member(MemberParts parts, PeerPort peerPort) {
         this.peerPort = peerPort;
@@ -355,9 +356,19 @@ public final class Member implements MemberView, AutoCloseable {
         return parts.keyspace.propose(new Command.SetTokenCredential(credential));
     }
 
-    /// The list to which this run of the member and its server report their lasting failures.
+    @Override
     public ConditionList conditions() {
         return parts.conditions;
+    }
+
+    @Override
+    public Optional<Healing> healing() {
+        return healing;
+    }
+
+    /// States that healing is configured. Call it before [#report].
+    public void healWith(Healing configured) {
+        healing = Optional.of(configured);
     }
 
     /// Adds what only the server knows to this member's figures. The source must not block.
@@ -380,9 +391,9 @@ public final class Member implements MemberView, AutoCloseable {
         return !(repaired ? parts.engine.counts() : parts.engine.completesQuorum());
     }
 
-    /// The warning about a cluster that runs from a copy of a member's data directory.
-    public Optional<Problem> copyWarning() {
-        return parts.splits.warning();
+    /// Whether it counts toward every quorum, which one that has lost its log does not at first.
+    public boolean countsTowardQuorums() {
+        return parts.engine.counts();
     }
 
     /// The removed members that keep connecting.

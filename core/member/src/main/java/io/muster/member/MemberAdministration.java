@@ -5,7 +5,6 @@ import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.member.cluster.FirstStartVerdict;
-import io.muster.member.cluster.JoinRules;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -20,9 +19,6 @@ public interface MemberAdministration extends MemberStatus {
 
     /// The same for a v3 call, which is checked in full by default ([io.muster.member.replica.ReconfigCheck]).
     CompletableFuture<CommandOutcome> changeForV3(MemberChange change);
-
-    /// The rules for a join, as of what this member has applied.
-    JoinRules joinRules();
 
     /// Adds a member to the place that [#joinRules] have offered. Without `Feature.MEMBER_PLAN`, a replaced member
     /// is removed first.

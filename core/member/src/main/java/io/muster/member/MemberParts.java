@@ -206,6 +206,7 @@ final class MemberParts {
                         forced,
                         scheduler),
                 precedence);
+        conditions.include(() -> splits.warning().stream().toList());
         members.known.compareSidesWith(splits::respond);
         this.seenVersions = new SeenVersions(storage, engine, links, election, scheduler);
         this.versions = new VersionRaiser(self, engine, links, members.known, seenVersions, store, keyspace);

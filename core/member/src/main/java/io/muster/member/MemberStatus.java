@@ -3,8 +3,11 @@ package io.muster.member;
 import io.muster.consensus.AppendStats;
 import io.muster.consensus.RaftProgress;
 import io.muster.consensus.RaftStatus;
+import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.member.cluster.Healing;
+import io.muster.member.cluster.JoinRules;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.Divergence;
 import io.muster.member.peer.CallingPeer;
@@ -80,6 +83,17 @@ public interface MemberStatus {
 
     /// How appends between this member and the others went so far.
     AppendStats appends();
+
+    /// The rules for a join, as of what this member has applied.
+    JoinRules joinRules();
+
+    /// The list to which this run of the member and its server report their lasting failures.
+    ConditionList conditions();
+
+    /// Present if this member's settings make a new machine replace a lost one.
+    default Optional<Healing> healing() {
+        return Optional.empty();
+    }
 
     /// What the links that another member opens to this one show.
     default CallingPeer caller(long other) {

@@ -132,10 +132,7 @@ public final class KeyspaceServer implements RunningServer {
 
     @Override
     public synchronized List<Problem> warnings() {
-        return current.services()
-                .filter(_ -> serving)
-                .map(services -> services.vitals().warnings())
-                .orElse(List.of());
+        return serving ? current.member().conditions().current() : List.of();
     }
 
     @Override

@@ -53,7 +53,7 @@ record OpenPorts(ServerConfig config, ServerTlsSetup tls) {
     }
 
     // By the text, because resolving a name could block.
-    private static boolean isLocal(ServerUrl url) {
+    static boolean isLocal(ServerUrl url) {
         return url.text().startsWith("unix") || url.host().matches("localhost|127(\\.\\d+){3}|\\[?::1]?");
     }
 }

@@ -16,6 +16,7 @@ import io.muster.http.server.ClientSockets;
 import io.muster.http.server.ServerUrl;
 import io.muster.http.tls.CertificateMeters;
 import io.muster.keyspace.access.Access;
+import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.server.config.BackupConfig;
 import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
@@ -51,7 +52,6 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             ClientApi api,
             Optional<MonitoringPort> monitoring,
             ReadyLog ready,
-            VitalsSource vitals,
             Optional<MachineHeartbeat> heartbeat,
             Optional<AddressPublisher> publisher,
             Optional<SecretUpkeep> secret,
@@ -115,10 +115,12 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         Optional<AddressPublisher> publisher = AddressPublisher.of(config, member, tls.toPeers());
         Optional<BackupService.Running> backup = wantedBackup.map(
                 given -> given.service().start(member, origin, given.settings(), OffsetClock.ofProcess(), meters));
-        var vitals = new VitalsSource(
-                config, member, tls, policy, () -> publisher.flatMap(AddressPublisher::warning), () -> backup.map(
-                                BackupService.Running::warnings)
-                        .orElse(List.of()));
+        var vitals = new VitalsSource(config, member, tls, policy, MachineMarks.of(config));
+        ConditionList conditions = member.conditions();
+        conditions.include(vitals::exposures);
+        publisher.ifPresent(
+                job -> conditions.include(() -> job.warning().stream().toList()));
+        backup.ifPresent(job -> conditions.include(job::warnings));
         member.report(vitals);
         new CertificateMeters(tls::expiries).bindTo(meters);
         Optional<SecretUpkeep> secret = SecretUpkeep.begin(
@@ -163,7 +165,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         var _ = member.v3InUse().thenCompose(_ -> api.v3Loaded());
         // The caller reports the start to systemd.
         api.v3Loaded().join();
-        ReadyLog ready = new ReadyLog(member, config, launch.machine().scheduler(), api::v3Loaded, vitals::warnings);
+        ReadyLog ready = new ReadyLog(member, config, launch.machine().scheduler(), api::v3Loaded, conditions::current);
         ready.logWhenReady();
         publisher.ifPresent(AddressPublisher::start);
         return new ServingMember(
@@ -173,7 +175,6 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                         api,
                         monitoring,
                         ready,
-                        vitals,
                         MachineHeartbeat.begin(
                                 config.source(),
                                 config.name(),

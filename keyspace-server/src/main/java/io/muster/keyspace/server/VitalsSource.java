@@ -4,12 +4,12 @@ import io.muster.api.v2.V2Switch;
 import io.muster.api.v3.call.V3Policy;
 import io.muster.host.process.OffsetClock;
 import io.muster.keyspace.access.Access;
-import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.keyspace.wire.Exposure;
 import io.muster.member.Member;
 import io.muster.member.MemberStores;
+import io.muster.member.doctor.ServerFacts;
 import io.muster.member.peer.Vitals;
 import io.muster.mvcc.MvccState;
 import java.io.File;
@@ -17,21 +17,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Collects this member's [Vitals].
 ///
-/// @param tokenWarning why the member may not publish at its discovery token
-/// @param backupWarnings those of the continuous backup
-record VitalsSource(
-        ServerConfig config,
-        Member member,
-        ServerTlsSetup tls,
-        V3Policy policy,
-        Supplier<Optional<Problem>> tokenWarning,
-        Supplier<List<Problem>> backupWarnings)
+/// @param machine see [MachineMarks]
+record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Policy policy, List<String> machine)
         implements Supplier<Vitals> {
     private static final String FLEET_UNIT = "/_coreos.com/fleet/job/any.service/object";
 
@@ -55,50 +47,27 @@ record VitalsSource(
     public Vitals get() {
         V3Facts v3 = v3Facts();
         Path wal = Objects.requireNonNullElse(config.data().walDir(), config.dataDir());
-        return new Vitals(
-                OffsetClock.ofProcess().millis(),
-                member.members().stream()
-                        .map(MemberInfo::id)
-                        .filter(member::isConnected)
-                        .toList(),
-                member.members().stream()
-                        .map(MemberInfo::id)
-                        .filter(member::isOneWay)
-                        .toList(),
-                member.removedCallers(),
-                config.addresses().namesPeers() ? config.peerUrls() : List.of(),
-                member.lacksLog(),
-                config.raft().maxClusterVersion(),
-                member.disk().refusal() != null,
-                member.disk().full(),
-                Math.max(diskPercent(config.dataDir()), diskPercent(wal)),
-                percent(v3.bytes(), config.v3().quotaBytes()),
-                v3.alarms(),
-                tls.expiries(),
-                openApis(v3),
-                new V2Switch(member, policy.emulation()).outlastsV3Auth(),
-                member.targetSize(),
-                ownWarnings(),
-                tls.toPeers().secrets());
+        return new ServerFacts(
+                        OffsetClock.ofProcess().millis(),
+                        config.addresses().namesPeers() ? config.peerUrls() : List.of(),
+                        config.raft().maxClusterVersion(),
+                        Math.max(diskPercent(config.dataDir()), diskPercent(wal)),
+                        percent(v3.bytes(), config.v3().quotaBytes()),
+                        v3.alarms(),
+                        tls.expiries(),
+                        openApis(v3),
+                        new V2Switch(member, policy.emulation()).outlastsV3Auth(),
+                        tls.toPeers().secrets(),
+                        machine)
+                .with(member);
     }
 
-    /// All warnings, for the log and `node-agent status`. That about v2 stands for both APIs.
-    List<Problem> warnings() {
+    /// The conditions of the ports and the secret. That about v2 stands for both APIs.
+    List<Problem> exposures() {
         return Stream.concat(
                         openApis(v3Facts()).stream().limit(1).map(api -> (api.equals("v2") ? Exposure.V2 : Exposure.V3)
                                 .warning()),
-                        ownWarnings().stream())
-                .toList();
-    }
-
-    private List<Problem> ownWarnings() {
-        return Stream.of(
-                        new OpenPorts(config, tls).ofMember().stream(),
-                        member.copyWarning().stream(),
-                        tokenWarning.get().stream(),
-                        backupWarnings.get().stream(),
-                        member.conditions().current().stream())
-                .flatMap(each -> each)
+                        new OpenPorts(config, tls).ofMember().stream())
                 .toList();
     }
 

@@ -91,7 +91,7 @@ class ServerWarningsTest {
             assertTrue(diagnosis(servers, original).contains("duplicate-name"));
 
             servers.start(new Place("http", "own-id", clone.dataDir(), clone.client(), clone.peer()), join);
-            assertFalse(diagnosis(servers, original).contains("duplicate-name"));
+            Eventually.await("its end", () -> !diagnosis(servers, original).contains("duplicate-name"));
         }
     }
 

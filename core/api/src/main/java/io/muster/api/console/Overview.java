@@ -1,25 +1,30 @@
 package io.muster.api.console;
 
+import io.muster.host.loop.Scheduler;
 import io.muster.member.MemberStores;
 import io.muster.member.doctor.Examination;
 import io.muster.member.doctor.Examiner;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster's part of the members page.
 final class Overview {
+    // An open page asks again and again.
+    private static final Duration REHEARSAL_AGE = Duration.ofSeconds(30);
+
     private final MemberStores member;
     private final Examiner examiner;
     private volatile @Nullable ClusterPart last;
 
     Overview(MemberStores member) {
         this.member = member;
-        this.examiner = new Examiner(member);
+        this.examiner = new Examiner(member, Scheduler.SYSTEM, REHEARSAL_AGE);
     }
 
     /// Waits for the answers, a few seconds at most.
     ClusterPart now() {
-        ClusterPart part = show(examiner.examine());
+        ClusterPart part = show(examiner.examine().join());
         last = part;
         return part;
     }

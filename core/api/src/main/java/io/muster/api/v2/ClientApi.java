@@ -231,7 +231,8 @@ public final class ClientApi implements AutoCloseable {
         new FirstStartApi(member).addTo(membership);
         secret.ifPresent(given -> new RotationApi(member, given.file()).addTo(new MessageRoutes(routes, () -> true)));
         secret.ifPresent(given -> new CertificateApi(member, given, closeRevoked).addTo(membership));
-        new DoctorApi(member, namesakes).addTo(routes);
+        member.conditions().include(() -> namesakes.findings(member.members()));
+        new DoctorApi(member).addTo(routes);
         new SnapshotApi(member, origin).addTo(routes);
         new AuthApi(member, passwords).addTo(routes);
         if (dialect.hasFirstPaths()) {

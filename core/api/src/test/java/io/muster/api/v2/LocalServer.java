@@ -20,6 +20,7 @@ import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
+import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.fixture.ManualClock;
 import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.ClusterMembers;
@@ -61,6 +62,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
     static final long ID = 0xce2a822cea30bfcaL;
     private static final Duration EXPIRY_INTERVAL = Duration.ofMillis(100);
 
+    private final ConditionList conditions = new ConditionList(System::nanoTime);
     private final ManualClock clock;
     private final LocalKeyspace local;
     private final CountedKeyspace keyspace;
@@ -257,6 +259,11 @@ public final class LocalServer implements AutoCloseable, MemberView {
     @Override
     public CompletableFuture<CommandOutcome> revokeCertificates(String name) {
         throw new UnsupportedOperationException("this server has no cluster secret");
+    }
+
+    @Override
+    public ConditionList conditions() {
+        return conditions;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.muster.common.bytes.JsonWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -14,8 +15,15 @@ import java.util.TreeMap;
 /// @param history the history ID, in hexadecimal; empty while the member has none
 /// @param quorum whether the member has a quorum
 /// @param clientUrls those of all members
+/// @param notes apart from the findings, because releases up to 0.3.0 take an unknown severity for an error
 public record Diagnosis(
-        String cluster, String history, boolean quorum, List<String> clientUrls, List<Problem> findings) {
+        String cluster,
+        String history,
+        boolean quorum,
+        List<String> clientUrls,
+        List<Problem> findings,
+        List<Problem> notes,
+        Scope scope) {
     public static final String PATH = "/muster/doctor";
 
     /// A proxy forwards [#PATH]. It identifies itself by this header of `/v2/config/local/proxy`.
@@ -23,6 +31,19 @@ public record Diagnosis(
 
     /// The value of [#PROXY_HEADER] from a proxy that was meant to be a member.
     public static final String FALLBACK = "fallback";
+
+    /// The check of a member that cannot examine the healing which only others are configured for.
+    public static final String HEALING_UNCHECKED = "healing-unchecked";
+
+    /// The parts of the promise of `no problems found` that a member has checked.
+    public enum Scope {
+        /// The member runs a release up to 0.3.0.
+        NONE,
+        /// The cluster survives the loss of a machine.
+        SURVIVAL,
+        /// It also replaces that machine.
+        HEALING
+    }
 
     /// A finding.
     ///
@@ -45,8 +66,16 @@ public record Diagnosis(
         }
 
         public void writeTo(JsonWriter json) {
+            write(json, severity());
+        }
+
+        public void writeAsNote(JsonWriter json) {
+            write(json, "note");
+        }
+
+        private void write(JsonWriter json, String severity) {
             json.open()
-                    .member("severity", severity())
+                    .member("severity", severity)
                     .member("check", check)
                     .member("member", member)
                     .member("problem", problem)
@@ -64,6 +93,8 @@ public record Diagnosis(
                 .raw(Boolean.toString(quorum))
                 .member("clientURLs", clientUrls, JsonWriter::string)
                 .member("findings", findings, (json, finding) -> finding.writeTo(json))
+                .member("notes", notes, (json, note) -> note.writeAsNote(json))
+                .member("scope", scope.name().toLowerCase(Locale.ROOT))
                 .close()
                 .toByteArray();
     }
@@ -75,10 +106,12 @@ public record Diagnosis(
         Map<String, String> fields = new TreeMap<>();
         List<String> urls = new ArrayList<>();
         List<Problem> findings = new ArrayList<>();
+        List<Problem> notes = new ArrayList<>();
         Json.readObject("diagnosis", body, (json, name) -> {
             switch (name) {
                 case "clientURLs" -> urls.addAll(Json.list(name, json, Json::string));
                 case "findings" -> findings.addAll(Json.list(name, json, Diagnosis::problem));
+                case "notes" -> notes.addAll(Json.list(name, json, Diagnosis::problem));
                 default -> keep(json, name, fields);
             }
         });
@@ -87,14 +120,20 @@ public record Diagnosis(
                 field(fields, "history"),
                 field(fields, "quorum").equals("true"),
                 urls,
-                findings);
+                findings,
+                notes,
+                switch (fields.getOrDefault("scope", "none")) {
+                    case "survival" -> Scope.SURVIVAL;
+                    case "healing" -> Scope.HEALING;
+                    default -> Scope.NONE;
+                });
     }
 
     private static Problem problem(JsonParser object) throws IOException {
         Map<String, String> fields = new TreeMap<>();
         Json.members("finding", object, (json, name) -> keep(json, name, fields));
         return new Problem(
-                !field(fields, "severity").equals("warning"),
+                !List.of("warning", "note").contains(field(fields, "severity")),
                 field(fields, "check"),
                 field(fields, "member"),
                 field(fields, "problem"),

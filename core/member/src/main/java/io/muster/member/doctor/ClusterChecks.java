@@ -6,8 +6,10 @@ import io.muster.member.doctor.Examination.Observed;
 import io.muster.member.peer.Vitals;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -40,7 +42,7 @@ final class ClusterChecks {
         checks.versions();
         checks.secrets();
         checks.authentication();
-        checks.reportedWarnings();
+        checks.conditions();
         return checks.found;
     }
 
@@ -222,20 +224,19 @@ final class ClusterChecks {
         }
     }
 
-    // Members usually share their configuration, so each warning appears once.
-    private void reportedWarnings() {
-        Map<String, Problem> warnings = new TreeMap<>();
-        Map<String, List<String>> reporters = new TreeMap<>();
+    // Members usually share their configuration, so each condition appears once.
+    private void conditions() {
+        Map<String, Problem> conditions = new TreeMap<>();
+        Map<String, Set<String>> reporters = new TreeMap<>();
         for (Observed each : cluster.members()) {
-            for (Problem warning : each.vitals().map(Vitals::warnings).orElse(List.of())) {
-                warnings.putIfAbsent(warning.check(), warning);
-                reporters
-                        .computeIfAbsent(warning.check(), _ -> new ArrayList<>())
-                        .add(cluster.label(each));
+            for (Problem condition : each.vitals().map(Vitals::warnings).orElse(List.of())) {
+                String key = condition.check() + " " + condition.member();
+                conditions.merge(key, condition, (first, next) -> next.error() && !first.error() ? next : first);
+                reporters.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(cluster.label(each));
             }
         }
-        warnings.forEach(
-                (check, warning) -> found.add(warning.at(String.join(", ", reporters.getOrDefault(check, List.of())))));
+        conditions.forEach(
+                (key, condition) -> found.add(condition.at(String.join(", ", reporters.getOrDefault(key, Set.of())))));
     }
 
     private void error(String check, String problem, String remedy) {

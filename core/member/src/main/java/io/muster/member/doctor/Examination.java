@@ -1,19 +1,18 @@
 package io.muster.member.doctor;
 
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.membership.MemberPlan;
+import io.muster.keyspace.wire.Diagnosis;
 import io.muster.keyspace.wire.Diagnosis.Problem;
-import io.muster.member.MemberStores;
 import io.muster.member.health.Divergence;
 import io.muster.member.peer.CallingPeer;
 import io.muster.member.peer.MemberFigures;
+import io.muster.member.peer.Resilience;
 import io.muster.member.peer.Vitals;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param targetSize the number of voters that the cluster is meant to have
 /// @param replacement the replacement that is in progress; null if there is none
 /// @param machineIds the findings about fleet's machine IDs
+/// @param trial null unless healing is configured on the observer
 public record Examination(
         boolean quorum,
         long index,
@@ -32,8 +32,8 @@ public record Examination(
         List<Observed> members,
         int targetSize,
         @Nullable Replacement replacement,
-        List<Problem> machineIds) {
-    private static final long QUORUM_WAIT_SECONDS = 3;
+        List<Problem> machineIds,
+        HealingChecks.@Nullable Trial trial) {
 
     /// The IDs of a new member, and of the one that is removed once it has caught up.
     public record Replacement(long newcomer, long predecessor) {}
@@ -55,6 +55,10 @@ public record Examination(
             return Optional.ofNullable(figures).map(MemberFigures::vitals);
         }
 
+        List<String> machine() {
+            return vitals().map(Vitals::resilience).map(Resilience::machine).orElse(List.of());
+        }
+
         boolean isFull() {
             return vitals().map(Vitals::full).orElse(false);
         }
@@ -71,6 +75,10 @@ public record Examination(
                         .count()
                 > 1;
         return shared ? member.label() + " (" + member.info().hexId() + ")" : member.label();
+    }
+
+    String labels(List<Observed> some) {
+        return some.stream().map(this::label).collect(Collectors.joining(", "));
     }
 
     Optional<Observed> member(long id) {
@@ -91,53 +99,37 @@ public record Examination(
         return quorum && !isStalled();
     }
 
-    /// Asks all members, which takes a few seconds at most.
-    static Examination of(MemberStores member) {
-        long index = member.status().index();
-        boolean hasLeader = member.status().leaderId() != 0;
-        // A member that has stopped following cannot read, but a leader stays in office only with a quorum.
-        CompletableFuture<Boolean> quorum = !hasLeader || member.disk().full()
-                ? CompletableFuture.completedFuture(hasLeader)
-                : member.keyspace()
-                        .barrier()
-                        .thenApply(Optional::isEmpty)
-                        .completeOnTimeout(false, QUORUM_WAIT_SECONDS, TimeUnit.SECONDS);
-        List<CompletableFuture<Observed>> asked = member.members().stream()
-                .sorted(Comparator.comparing(MemberInfo::name))
-                .map(each -> observe(member, each))
+    /// The voters that are in the member list.
+    List<Observed> listedVoters() {
+        return members.stream()
+                .filter(each -> voters.contains(each.info().id()))
                 .toList();
-        return new Examination(
-                quorum.join(),
-                index,
-                member.divergence(),
-                quorum.join() ? member.voters() : member.latestVoters(),
-                asked.stream().map(CompletableFuture::join).toList(),
-                member.targetSize(),
-                replacement(member),
-                MachineIdCheck.of(member));
     }
 
-    private static @Nullable Replacement replacement(MemberStores member) {
-        MemberPlan plan = member.cluster().plan();
-        Set<Long> present = member.members().stream().map(MemberInfo::id).collect(Collectors.toSet());
-        return present.contains(plan.newcomer()) && present.contains(plan.replaces())
-                ? new Replacement(plan.newcomer(), plan.replaces())
-                : null;
+    /// The listed voters, grouped by the machine that they run on.
+    List<List<Observed>> machines() {
+        return listedVoters().stream()
+                .map(one -> listedVoters().stream()
+                        .filter(other -> other.equals(one) || !Collections.disjoint(one.machine(), other.machine()))
+                        .toList())
+                .distinct()
+                .toList();
     }
 
-    private static CompletableFuture<Observed> observe(MemberStores member, MemberInfo other) {
-        long asked = millis();
-        boolean connected = other.id() == member.id() || member.isConnected(other.id());
-        CallingPeer caller = member.caller(other.id());
-        return connected || member.awaitsRepair(other.id())
-                ? member.figures(other)
-                        .thenApply(figures ->
-                                new Observed(other, connected, caller, figures.orElse(null), asked, millis()))
-                : CompletableFuture.completedFuture(new Observed(other, false, caller, null, asked, asked));
+    /// Whether this alone is `no problems found`: the cluster survives the loss of any one machine and, where
+    /// healing is configured, replaces it.
+    public boolean givesPromise() {
+        return findings().isEmpty() && notes().isEmpty();
     }
 
-    private static long millis() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    /// The limits of a cluster that is as its operator has set it up. They are no problems, but rule out the promise.
+    public List<Problem> notes() {
+        return SurvivalChecks.notes(this);
+    }
+
+    /// The parts of the promise that were checked.
+    public Diagnosis.Scope scope() {
+        return trial == null ? Diagnosis.Scope.SURVIVAL : Diagnosis.Scope.HEALING;
     }
 
     /// All problems, errors first.
@@ -151,9 +143,13 @@ public record Examination(
                     "this side of the cluster refuses writes: " + divergence.fence(),
                     divergence.fenceRemedy()));
         }
-        return Stream.concat(
-                        Stream.concat(ClusterChecks.of(this).stream(), machineIds.stream()),
-                        members.stream().flatMap(each -> MemberChecks.of(this, each).stream()))
+        return Stream.of(
+                        ClusterChecks.of(this).stream(),
+                        machineIds.stream(),
+                        members.stream().flatMap(each -> MemberChecks.of(this, each).stream()),
+                        SurvivalChecks.of(this).stream(),
+                        HealingChecks.of(this).stream())
+                .flatMap(each -> each)
                 .sorted(Comparator.comparing(problem -> !problem.error()))
                 .toList();
     }

@@ -1,27 +1,159 @@
 package io.muster.member.doctor;
 
+import io.muster.host.loop.Scheduler;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberPlan;
 import io.muster.member.MemberStores;
+import io.muster.member.cluster.Healing;
+import io.muster.member.cluster.Healing.Rehearsal;
+import io.muster.member.doctor.Examination.Observed;
+import io.muster.member.peer.CallingPeer;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Examines the cluster at most once a second, however many callers ask.
+/// Examines the cluster at most once a second, however many callers ask. No method blocks.
 public final class Examiner {
-    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration FRESH = Duration.ofSeconds(1);
+    private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final MemberStores member;
-    private @Nullable Examination last;
-    private long examinedAt;
+    private final Scheduler scheduler;
+    private final Recent<Examination> examinations;
+    private final Recent<Rehearsal> rehearsals;
 
-    public Examiner(MemberStores member) {
-        this.member = member;
+    public Examiner(MemberStores member, Scheduler scheduler) {
+        this(member, scheduler, FRESH);
     }
 
-    /// Blocks for a few seconds at most.
-    public synchronized Examination examine() {
-        if (last == null || System.nanoTime() - examinedAt > FRESH_NANOS) {
-            last = Examination.of(member);
-            examinedAt = System.nanoTime();
+    /// @param rehearsalAge how long a rehearsal is reused, which spares the discovery service
+    public Examiner(MemberStores member, Scheduler scheduler, Duration rehearsalAge) {
+        this.member = member;
+        this.scheduler = scheduler;
+        this.examinations = new Recent<>(FRESH);
+        this.rehearsals = new Recent<>(rehearsalAge);
+    }
+
+    /// Completes within a few seconds.
+    public CompletableFuture<Examination> examine() {
+        return examinations.get(this::askAll);
+    }
+
+    private CompletableFuture<Examination> askAll() {
+        long index = member.status().index();
+        CompletableFuture<Boolean> quorum = quorum();
+        Map<Long, CompletableFuture<Observed>> asked = new HashMap<>();
+        member.members().forEach(each -> asked.put(each.id(), observe(each)));
+        Optional<Healing> healing = member.healing();
+        Optional<CompletableFuture<Rehearsal>> rehearsal = healing.map(this::rehearse);
+        return CompletableFuture.allOf(Stream.of(Stream.of(quorum), asked.values().stream(), rehearsal.stream())
+                        .flatMap(each -> each)
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> new Examination(
+                        quorum.join(),
+                        index,
+                        member.divergence(),
+                        quorum.join() ? member.voters() : member.latestVoters(),
+                        // The members may have changed meanwhile.
+                        member.members().stream()
+                                .sorted(Comparator.comparing(MemberInfo::name))
+                                .map(each -> asked.containsKey(each.id())
+                                        ? asked.get(each.id()).join()
+                                        : silent(each))
+                                .toList(),
+                        member.targetSize(),
+                        replacement(),
+                        MachineIdCheck.of(member),
+                        healing.map(given -> new HealingChecks.Trial(
+                                        given, rehearsal.orElseThrow().join(), member.joinRules()))
+                                .orElse(null)));
+    }
+
+    private CompletableFuture<Boolean> quorum() {
+        boolean hasLeader = member.status().leaderId() != 0;
+        // A member that has stopped following cannot read, but a leader stays in office only with a quorum.
+        return !hasLeader || member.disk().full()
+                ? CompletableFuture.completedFuture(hasLeader)
+                : within(QUORUM_TIMEOUT, member.keyspace().barrier().thenApply(Optional::isEmpty), false);
+    }
+
+    private CompletableFuture<Rehearsal> rehearse(Healing healing) {
+        return within(
+                TIMEOUT,
+                rehearsals.get(healing.rehearsal()),
+                new Rehearsal.Unfinished("no result within " + TIMEOUT.toSeconds() + " s"));
+    }
+
+    private CompletableFuture<Observed> observe(MemberInfo other) {
+        Observed silent = silent(other);
+        if (!silent.connected() && !member.awaitsRepair(other.id())) {
+            return CompletableFuture.completedFuture(silent);
         }
-        return last;
+        return within(
+                TIMEOUT,
+                member.figures(other)
+                        .thenApply(figures -> new Observed(
+                                other,
+                                silent.connected(),
+                                silent.caller(),
+                                figures.orElse(null),
+                                silent.askedMillis(),
+                                millis())),
+                silent);
+    }
+
+    private Observed silent(MemberInfo other) {
+        boolean connected = other.id() == member.id() || member.isConnected(other.id());
+        CallingPeer caller = member.caller(other.id());
+        return new Observed(other, connected, caller, null, millis(), millis());
+    }
+
+    private Examination.@Nullable Replacement replacement() {
+        MemberPlan plan = member.cluster().plan();
+        Set<Long> present = member.members().stream().map(MemberInfo::id).collect(Collectors.toSet());
+        return present.containsAll(List.of(plan.newcomer(), plan.replaces()))
+                ? new Examination.Replacement(plan.newcomer(), plan.replaces())
+                : null;
+    }
+
+    private <T> CompletableFuture<T> within(Duration timeout, CompletableFuture<T> result, T otherwise) {
+        CompletableFuture<T> limited = result.exceptionally(_ -> otherwise);
+        if (!limited.isDone()) {
+            scheduler.after(timeout.toNanos(), () -> limited.complete(otherwise));
+        }
+        return limited;
+    }
+
+    private long millis() {
+        return TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime());
+    }
+
+    /// A result that callers share while it is pending, and for a while afterwards.
+    private final class Recent<T> {
+        private final Duration age;
+        private @Nullable CompletableFuture<T> last;
+        private volatile long completedAt;
+
+        Recent(Duration age) {
+            this.age = age;
+        }
+
+        synchronized CompletableFuture<T> get(Supplier<CompletableFuture<T>> source) {
+            if (last == null || (last.isDone() && scheduler.nanoTime() - completedAt > age.toNanos())) {
+                last = source.get().whenComplete((_, _) -> completedAt = scheduler.nanoTime());
+            }
+            return last.copy();
+        }
     }
 }

@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// @param openApis those of `v2` and `v3` that other machines can write to without credentials
 /// @param keepsV2 whether it serves v2 under v3 authentication; null from a release before 0.3.0
 /// @param targetSize the number of voters that the cluster is meant to have; 0 from a release before 0.3.0
-/// @param warnings those that the member finds by itself
+/// @param warnings its list of conditions, which may include errors
 /// @param secrets the fingerprints in its cluster secret file, in order; empty without one
+/// @param resilience null from releases up to 0.3.0
 public record Vitals(
         long clockMillis,
         List<Long> connected,
@@ -44,7 +45,8 @@ public record Vitals(
         @Nullable Boolean keepsV2,
         int targetSize,
         List<Problem> warnings,
-        List<String> secrets) {
+        List<String> secrets,
+        @Nullable Resilience resilience) {
     public Vitals {
         // Releases up to 0.3.0 send none.
         oneWay = Objects.requireNonNullElse(oneWay, List.of());

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ExaminationTest {
@@ -67,7 +68,8 @@ class ExaminationTest {
                     false,
                     target,
                     warnings,
-                    secrets);
+                    secrets,
+                    null);
             return new Examination.Observed(
                     new MemberInfo(
                             id,
@@ -164,10 +166,9 @@ class ExaminationTest {
 
     private static String remedies(Divergence divergence, Report first, Report second, Report third) {
         var members = List.of(first.as(1), second.as(2), third.as(3));
-        return new Examination(true, INDEX, divergence, Set.of(1L, 2L, 3L), members, 3, null, List.of())
-                .findings().stream()
-                        .map(found -> found.check() + ": " + found.remedy())
-                        .collect(Collectors.joining("\n"));
+        return examine(true, INDEX, divergence, Set.of(1L, 2L, 3L), members, 3, null).stream()
+                .map(found -> found.check() + ": " + found.remedy())
+                .collect(Collectors.joining("\n"));
     }
 
     @Test
@@ -184,8 +185,9 @@ class ExaminationTest {
 
         assertEquals(
                 List.of("member m3 (4) is unreachable at http://old:2380", "member m3 (3) is replacing member m3 (4)"),
-                new Examination(true, INDEX, Divergence.NONE, Set.of(1L, 2L, 4L), members, 3, replacement, List.of())
-                        .findings().stream().map(Problem::problem).toList());
+                examine(true, INDEX, Divergence.NONE, Set.of(1L, 2L, 4L), members, 3, replacement).stream()
+                        .map(Problem::problem)
+                        .toList());
     }
 
     private static Problem down(CallingPeer caller) {
@@ -193,8 +195,7 @@ class ExaminationTest {
         third.connected = false;
         third.caller = caller;
         var members = List.of(new Report().as(1), new Report().as(2), third.as(3));
-        return new Examination(true, INDEX, Divergence.NONE, Set.of(1L, 2L, 3L), members, 3, null, List.of())
-                .findings()
+        return examine(true, INDEX, Divergence.NONE, Set.of(1L, 2L, 3L), members, 3, null)
                 .getFirst();
     }
 
@@ -204,8 +205,7 @@ class ExaminationTest {
         slow.trouble = "slow";
         var members = List.of(new Report().as(1), slow.as(2), slow.as(3));
 
-        String remedy = new Examination(false, INDEX, Divergence.NONE, Set.of(1L, 2L, 3L), members, 3, null, List.of())
-                .findings()
+        String remedy = examine(false, INDEX, Divergence.NONE, Set.of(1L, 2L, 3L), members, 3, null)
                 .getFirst()
                 .remedy();
 
@@ -222,6 +222,21 @@ class ExaminationTest {
         }));
     }
 
+    // These reports have no Resilience, whose checks PromiseTest covers.
+    private static List<Problem> examine(
+            boolean quorum,
+            long index,
+            Divergence divergence,
+            Set<Long> voters,
+            List<Examination.Observed> members,
+            int target,
+            Examination.@Nullable Replacement replacement) {
+        return new Examination(quorum, index, divergence, voters, members, target, replacement, List.of(), null)
+                .findings().stream()
+                        .filter(found -> !found.check().equals("incomplete"))
+                        .toList();
+    }
+
     private static String findings(Consumer<Report> change) {
         Report third = new Report();
         change.accept(third);
@@ -229,17 +244,16 @@ class ExaminationTest {
     }
 
     private static String findings(boolean quorum, Divergence divergence, Report third) {
-        return new Examination(
+        return examine(
                         quorum,
                         INDEX,
                         divergence,
                         third.learner ? Set.of(1L, 2L) : Set.of(1L, 2L, 3L),
                         List.of(new Report().as(1), new Report().as(2), third.as(3)),
                         third.target,
-                        null,
-                        List.of())
-                .findings().stream()
-                        .map(found -> (found.severity() + " " + found.check() + " " + found.member()).strip())
-                        .collect(Collectors.joining(", "));
+                        null)
+                .stream()
+                .map(found -> (found.severity() + " " + found.check() + " " + found.member()).strip())
+                .collect(Collectors.joining(", "));
     }
 }

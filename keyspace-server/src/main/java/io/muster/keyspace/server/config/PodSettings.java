@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 /// @param set the name of the StatefulSet, and of its ConfigMap and client service
 /// @param api the URL of the Kubernetes API
 /// @param account the directory with the service account's files
-public record PodSettings(String set, int ordinal, String peerUrl, String api, Path account) {
+/// @param node the name of the pod's node; empty if the chart does not pass it
+public record PodSettings(String set, int ordinal, String peerUrl, String api, Path account, String node) {
     private static final String ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
     static Optional<PodSettings> read(FlagValues values, Consumer<String> faults) {
@@ -39,7 +40,8 @@ public record PodSettings(String set, int ordinal, String peerUrl, String api, P
                 Integer.parseInt(parts.group(2)),
                 url,
                 api,
-                Path.of(values.variable("MUSTER_SERVICE_ACCOUNT_DIR", ACCOUNT))));
+                Path.of(values.variable("MUSTER_SERVICE_ACCOUNT_DIR", ACCOUNT)),
+                values.variable("MUSTER_NODE_NAME", "")));
     }
 
     public String nameOf(int other) {

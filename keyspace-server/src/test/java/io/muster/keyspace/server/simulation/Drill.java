@@ -211,7 +211,8 @@ final class Drill {
         boolean reported = origin.history().isRemoved(origin.id())
                 || world.members().stream()
                         .anyMatch(member -> member.isRunning()
-                                && member.member().copyWarning().isPresent());
+                                && member.member().conditions().current().stream()
+                                        .anyMatch(found -> found.check().equals("copy")));
         return world.members().stream().noneMatch(member -> member.isRunning() && Splits.hasFence(member))
                 && (world.founders().size() == 1
                         || (reported

@@ -1,0 +1,60 @@
+package io.muster.member.doctor;
+
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.wire.Exposure;
+import io.muster.member.Member;
+import io.muster.member.peer.Resilience;
+import io.muster.member.peer.Vitals;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// The components of [Vitals] and [Resilience] that only the server around a member knows.
+public record ServerFacts(
+        long clockMillis,
+        List<String> peerUrls,
+        int maxVersion,
+        int diskPercent,
+        int quotaPercent,
+        List<String> alarms,
+        Map<String, Long> expiries,
+        List<String> openApis,
+        boolean keepsV2,
+        List<String> secrets,
+        List<String> machine) {
+    // These travel as `openApis`.
+    private static final Set<String> OPEN_APIS =
+            Set.of(Exposure.V2.warning().check(), Exposure.V3.warning().check());
+
+    /// Adds what the member knows, including its conditions.
+    public Vitals with(Member member) {
+        List<Long> members = member.members().stream().map(MemberInfo::id).toList();
+        return new Vitals(
+                clockMillis,
+                members.stream().filter(member::isConnected).toList(),
+                members.stream().filter(member::isOneWay).toList(),
+                member.removedCallers(),
+                peerUrls,
+                member.lacksLog(),
+                maxVersion,
+                member.disk().refusal() != null,
+                member.disk().full(),
+                diskPercent,
+                quotaPercent,
+                alarms,
+                expiries,
+                openApis,
+                keepsV2,
+                member.targetSize(),
+                member.conditions().current().stream()
+                        .filter(condition -> !OPEN_APIS.contains(condition.check()))
+                        .toList(),
+                secrets,
+                new Resilience(
+                        machine,
+                        member.countsTowardQuorums(),
+                        member.status().leaderId(),
+                        member.latestVoters().stream().sorted().toList(),
+                        member.healing().isPresent()));
+    }
+}
