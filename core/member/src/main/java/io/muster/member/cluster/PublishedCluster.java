@@ -9,9 +9,7 @@ import java.util.Optional;
 /// @param sequence 1 for the first publication, and one more for each that replaces another
 /// @param key the public half of the cluster's credential
 /// @param members without client URLs; the name is empty until the member has started
-/// @param initialIds the members with which the log starts; 0.3.0 omits them
-public record PublishedCluster(
-        long clusterId, long sequence, String key, List<MemberInfo> members, List<Long> initialIds) {
+public record PublishedCluster(long clusterId, long sequence, String key, List<MemberInfo> members) {
     /// The name of the key below the token. It is hidden from v2's listings, and is outside v3's `members`.
     public static final String NAME = "_cluster";
 
@@ -22,12 +20,6 @@ public record PublishedCluster(
         members = members.stream()
                 .map(member -> new MemberInfo(member.id(), member.name(), member.peerUrls(), List.of()))
                 .toList();
-        initialIds = List.copyOf(initialIds);
-    }
-
-    /// A publication without the IDs of the initial members.
-    public PublishedCluster(long clusterId, long sequence, String key, List<MemberInfo> members) {
-        this(clusterId, sequence, key, members, List.of());
     }
 
     /// Reads the text without checking its signature; empty when it is malformed.
@@ -38,24 +30,17 @@ public record PublishedCluster(
                                 Long.parseUnsignedLong(lines.value("cluster"), 16),
                                 Long.parseLong(lines.value("sequence")),
                                 lines.value("key"),
-                                lines.members("member"),
-                                lines.values("initial").stream()
-                                        .map(id -> Long.parseUnsignedLong(id, 16))
-                                        .toList()))
+                                lines.members("member")))
                 .filter(found -> found.clusterId != 0 && found.sequence > 0 && !found.members.isEmpty());
     }
 
     /// The text without a signature.
     public SignedLines lines() {
-        SignedLines lines = SignedLines.EMPTY
+        return SignedLines.EMPTY
                 .with("cluster", Long.toHexString(clusterId))
                 .with("sequence", Long.toString(sequence))
                 .with("key", key)
                 .with("member", members);
-        for (long id : initialIds) {
-            lines = lines.with("initial", Long.toHexString(id));
-        }
-        return lines;
     }
 
     /// The peer URLs of all members.
@@ -77,14 +62,9 @@ public record PublishedCluster(
     }
 
     /// Whether these initial members have bootstrapped this cluster. A restored cluster has another ID, so a member
-    /// with the name and peer URLs of one of them counts too. So does a majority of them among the initial IDs: a
-    /// cluster in which a machine has taken over a registration has another ID as well.
+    /// with the name and peer URLs of one of them counts too.
     public boolean descendsFrom(InitialCluster initial) {
-        long kept = initial.members().stream()
-                .filter(first -> initialIds.contains(first.id()))
-                .count();
         return clusterId == initial.clusterId()
-                || 2 * kept > initial.members().size()
                 || members.stream().anyMatch(member -> initial.named(member.name())
                         .filter(first -> first.peerUrls().containsAll(member.peerUrls()))
                         .isPresent());

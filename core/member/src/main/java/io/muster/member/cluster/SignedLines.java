@@ -35,14 +35,15 @@ public record SignedLines(String text) {
         }
     }
 
-    /// The values of all lines with this name.
-    public List<String> values(String name) {
+    private List<String> values(String name) {
         return text.lines()
                 .filter(line -> line.startsWith(name + "="))
                 .map(line -> line.substring(name.length() + 1))
                 .toList();
     }
 
+    /// The value of the last line with this name.
+    ///
     /// @throws IllegalArgumentException when the value is missing or empty
     public String value(String name) {
         List<String> values = values(name);
@@ -52,6 +53,8 @@ public record SignedLines(String text) {
         return values.getLast();
     }
 
+    /// The members in the lines with this name.
+    ///
     /// @throws IllegalArgumentException when a line is not an ID, a name and peer URLs
     public List<MemberInfo> members(String name) {
         return values(name).stream().map(SignedLines::parseMember).toList();
