@@ -9,6 +9,7 @@ import io.muster.client.socket.HttpResponse;
 import io.muster.common.bytes.JsonWriter;
 import io.muster.common.os.MemberRefusal;
 import io.muster.common.os.Reason;
+import io.muster.common.tls.TlsAdvice;
 import io.muster.keyspace.wire.Diagnosis;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.keyspace.wire.Diagnosis.Scope;
@@ -52,7 +53,13 @@ final class DoctorCommand {
 
     /// @param diagnosis null after a failure
     /// @param responded whether a server has sent any HTTP response
-    private record Visit(String url, @Nullable Diagnosis diagnosis, String failure, boolean responded) {}
+    /// @param tls present if TLS has prevented the request
+    private record Visit(
+            String url, @Nullable Diagnosis diagnosis, String failure, boolean responded, Optional<TlsAdvice> tls) {
+        Visit(String url, @Nullable Diagnosis diagnosis, String failure, boolean responded) {
+            this(url, diagnosis, failure, responded, Optional.empty());
+        }
+    }
 
     /// The outcome. Without findings and notes, it is the promise.
     private record Verdict(List<Problem> findings, List<Problem> notes) {
@@ -148,7 +155,10 @@ final class DoctorCommand {
         List<Visit> answered =
                 guesses.stream().filter(visit -> visit.diagnosis() != null).toList();
         return answered.isEmpty()
-                ? List.of(guesses.stream().filter(Visit::responded).findFirst().orElse(guesses.getFirst()))
+                ? List.of(guesses.stream()
+                        .filter(visit -> visit.responded() || visit.tls().isPresent())
+                        .findFirst()
+                        .orElse(guesses.getFirst()))
                 : answered;
     }
 
@@ -191,6 +201,9 @@ final class DoctorCommand {
 
     // No member knows these findings.
     private Stream<Problem> ofServer(Visit visit) {
+        if (visit.tls().isPresent()) {
+            return Stream.empty();
+        }
         if (!visit.responded()) {
             return new StoppedMemberCheck(Path.of(MemberRefusal.FILE)).of(Endpoint.parseAnyForm(visit.url())).stream();
         }
@@ -220,7 +233,9 @@ final class DoctorCommand {
                 "no diagnosis from " + visit.url() + ": " + visit.failure(),
                 visit.failure().equals(ONLY_GRPC)
                         ? "give --endpoints one of the member's --listen-client-http-urls"
-                        : "start the member, or correct --endpoints and the TLS options");
+                        : visit.tls()
+                                .map(TlsAdvice::remedy)
+                                .orElse("start the member, or correct --endpoints and the TLS options"));
     }
 
     private static List<Problem> merge(Map<String, Diagnosis> views) {
@@ -339,7 +354,9 @@ final class DoctorCommand {
                                 default -> "HTTP status " + response.status();
                             },
                             true);
-        } catch (IOException | IllegalArgumentException | MalformedBytesException e) {
+        } catch (IOException e) {
+            return new Visit(url, null, Reason.of(e), false, cluster.tlsAdvice(e));
+        } catch (IllegalArgumentException | MalformedBytesException e) {
             return new Visit(url, null, Reason.of(e), false);
         } catch (CommandFailure e) {
             return new Visit(url, null, e.lines(), false);

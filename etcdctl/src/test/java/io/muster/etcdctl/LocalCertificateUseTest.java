@@ -15,6 +15,7 @@ import io.muster.common.secret.SecretRing;
 import io.muster.common.tls.Pem;
 import io.muster.common.tls.TlsIdentity;
 import io.muster.testing.Eventually;
+import java.io.EOFException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -47,7 +48,7 @@ class LocalCertificateUseTest {
         Files.delete(root.resolve("key.pem"));
         Files.writeString(root.resolve("key.pem"), Pem.text(next.key()) + "\n");
         assertSame(first, contexts.current());
-        assertTrue(contexts.explain("EOF").contains("the changed TLS files are unusable"));
+        assertTrue(contexts.explain("EOF", new EOFException()).contains("the changed TLS files are unusable"));
         next.writeTo(root, "rw-------");
         assertNotSame(first, contexts.current());
     }

@@ -48,7 +48,7 @@ final class Dialer {
 
     /// The reason of a failed request, with its likely cause.
     String explain(IOException failure) {
-        return tls == null ? Reason.of(failure) : tls.explain(Reason.of(failure));
+        return tls == null ? Reason.of(failure) : tls.explain(Reason.of(failure), failure);
     }
 
     /// The value of a `Host` header.

@@ -116,7 +116,7 @@ final class CommandRetries implements RetryPolicy<CallFailure> {
         accepted = cause.accepted() && (accepted || reasons.isEmpty());
         reasons.add(urls.get(member)
                 + (cause.accepted() ? ": gRPC handshake failed: " : ": ")
-                + options.contexts().explain(cause.reason()));
+                + options.contexts().explain(cause.reason(), cause.failure()));
         if (reasons.size() < urls.size()) {
             return;
         }

@@ -68,7 +68,7 @@ public final class EtcdConnections {
         String reason = Reason.of(failure);
         if (url.getScheme().equals("https")) {
             // The JDK's client may see the closed connection before the alert.
-            return tls.explain(reason)
+            return tls.explain(reason, failure)
                     + (reason.contains("received no bytes")
                             ? "; the server has stopped, or has rejected the client certificate"
                             : "");

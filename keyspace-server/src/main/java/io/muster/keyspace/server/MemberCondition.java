@@ -6,6 +6,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.member.Member;
 import io.muster.member.MemberStatus;
+import io.muster.member.peer.DialFailure;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +72,17 @@ record MemberCondition(ServerConfig config, Member member) {
         List<Long> reached = others.stream().filter(member::isConnected).toList();
         boolean unheard = !reached.isEmpty()
                 && reached.stream().allMatch(id -> member.caller(id).address().isEmpty());
-        return "the member has no leader, and reaches " + reached.size() + " of " + others.size() + " other voters"
+        String state =
+                "the member has no leader, and reaches " + reached.size() + " of " + others.size() + " other voters";
+        Optional<DialFailure.RefusedByTls> refused = others.stream()
+                .filter(id -> !reached.contains(id))
+                .flatMap(id -> member.caller(id).refusal().stream())
+                .findFirst();
+        if (refused.isPresent()) {
+            return state + "; TLS fails with " + refused.get().url() + ": "
+                    + refused.get().advice().line();
+        }
+        return state
                 + (unheard
                         ? ", but none reaches it; check its firewall. If its address has changed, run ETCDCTL_API=2 etcdctl member update "
                                 + id() + " URL"

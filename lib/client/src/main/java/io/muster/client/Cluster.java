@@ -8,6 +8,8 @@ import io.muster.common.net.Deadline;
 import io.muster.common.net.TcpDialer;
 import io.muster.common.net.UnixSocket;
 import io.muster.common.os.Reason;
+import io.muster.common.tls.TlsAdvice;
+import io.muster.common.tls.TlsRefusal;
 import io.muster.common.tls.UnusableTls;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLHandshakeException;
@@ -199,9 +202,9 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
         } catch (SSLHandshakeException e) {
             // In TLS 1.3, a server rejects the certificate after the client has finished its handshake.
             throw new MemberUnreachable(
-                    "client: endpoint " + endpoint.url() + ": " + contexts().explain(Reason.of(e)));
+                    "client: endpoint " + endpoint.url() + ": " + contexts().explain(Reason.of(e), e), e);
         } catch (EOFException | SocketException e) {
-            throw endpoint.secure() ? new IOException(contexts().explain(Reason.of(e)), e) : e;
+            throw endpoint.secure() ? new IOException(contexts().explain(Reason.of(e), e), e) : e;
         }
     }
 
@@ -209,6 +212,12 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
     private static Deadline deadline(Duration timeout, HttpRequest request) {
         Duration extended = timeout.plusMillis(request.body().length() / 256);
         return Deadline.in(extended.compareTo(Durations.GO_MAX) < 0 ? extended : timeout);
+    }
+
+    /// What to tell the user if TLS caused a failure of [#askOne].
+    public Optional<TlsAdvice> tlsAdvice(IOException failure) {
+        boolean hasSecret = tls.secret() != null;
+        return TlsRefusal.of(failure).map(cause -> TlsAdvice.of(cause, Reason.of(failure), hasSecret, "this machine"));
     }
 
     private Connection dial(Endpoint endpoint, Deadline deadline) throws MemberUnreachable, CommandFailure {
@@ -226,7 +235,7 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
                             ? UnixSocket.dial(Endpoint.socketFile(endpoint.url()), endpoint.host(), secure, limit)
                             : TcpDialer.dial(endpoint.host(), endpoint.port(), secure, limit));
         } catch (IOException e) {
-            throw new MemberUnreachable(contexts().explain(String.valueOf(e.getMessage())));
+            throw new MemberUnreachable(contexts().explain(String.valueOf(e.getMessage()), e), e);
         }
     }
 

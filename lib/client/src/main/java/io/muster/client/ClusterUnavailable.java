@@ -8,16 +8,18 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterUnavailable extends Exception {
     private final List<String> attempts;
     private final boolean maybeDone;
+    private final boolean cutOff;
     private final @Nullable HttpResponse serverError;
 
     /// Reports all attempts.
     ///
     /// @param attempts the error of each member, in the order of the attempts
     /// @param maybeDone whether a change was sent, so that its outcome is unknown
-    ClusterUnavailable(List<String> attempts, boolean maybeDone, @Nullable HttpResponse serverError) {
+    ClusterUnavailable(List<String> attempts, boolean maybeDone, boolean cutOff, @Nullable HttpResponse serverError) {
         super("client: etcd cluster is unavailable or misconfigured");
         this.attempts = List.copyOf(attempts);
         this.maybeDone = maybeDone;
+        this.cutOff = cutOff;
         this.serverError = serverError;
     }
 
@@ -27,8 +29,7 @@ public final class ClusterUnavailable extends Exception {
 
     /// Whether a server accepted the connection, and then closed it or responded in another protocol.
     public boolean wasCutOff() {
-        return attempts.stream()
-                .anyMatch(error -> error.matches("(?is).*(EOF|connection reset|broken pipe|malformed).*"));
+        return cutOff;
     }
 
     public boolean isOutcomeUnknown() {

@@ -2,7 +2,9 @@ package io.muster.client;
 
 import io.muster.client.socket.HttpResponse;
 import io.muster.common.net.Deadline;
+import io.muster.common.net.Disconnects;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,6 +42,7 @@ public final class Failover<T, E extends Exception> {
     public HttpResponse ask(HttpRequest request, Deadline deadline) throws ClusterUnavailable, E {
         List<String> attempts = new ArrayList<>();
         HttpResponse response = null;
+        boolean cutOff = false;
         int first = preferred.get();
         for (int i = 0; i < endpoints.size(); i++) {
             int at = (first + i) % endpoints.size();
@@ -58,18 +61,19 @@ public final class Failover<T, E extends Exception> {
             } catch (IOException e) {
                 response = null;
                 sent = !(e instanceof MemberUnreachable);
+                cutOff |= Disconnects.caused(e) || e.getCause() instanceof ProtocolException;
                 attempts.add(String.valueOf(e.getMessage()));
             }
             if (preferred.compareAndSet(at, (at + 1) % endpoints.size())) {
                 transport.abandoned(endpoint, attempts.getLast());
             }
             if (sent && !request.idempotent()) {
-                throw new ClusterUnavailable(attempts, true, response);
+                throw new ClusterUnavailable(attempts, true, cutOff, response);
             }
             if (sent && deadline.hasPassed()) {
                 break;
             }
         }
-        throw new ClusterUnavailable(attempts, false, response);
+        throw new ClusterUnavailable(attempts, false, cutOff, response);
     }
 }

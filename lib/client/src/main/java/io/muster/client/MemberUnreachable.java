@@ -7,4 +7,8 @@ public final class MemberUnreachable extends IOException {
     public MemberUnreachable(String message) {
         super(message);
     }
+
+    public MemberUnreachable(String message, Throwable cause) {
+        super(message, cause);
+    }
 }

@@ -1,11 +1,14 @@
 package io.muster.client;
 
+import io.muster.common.net.Disconnects;
 import io.muster.common.secret.CertifiedClient;
 import io.muster.common.secret.SecretFile;
 import io.muster.common.secret.SecretSettings;
 import io.muster.common.secret.SecretTls;
 import io.muster.common.tls.Pem;
+import io.muster.common.tls.SelfIssued;
 import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.TlsRefusal;
 import io.muster.common.tls.UnusableTls;
 import java.io.File;
 import java.nio.file.Files;
@@ -66,16 +69,19 @@ public final class TlsContexts {
     }
 
     /// Adds the likely cause to the reason of a failed connection.
-    public synchronized String explain(String reason) {
+    public synchronized String explain(String reason, @Nullable Throwable failure) {
+        if (failure == null) {
+            return reason + reloadFailure;
+        }
         // A member may close the connection of a revoked client after the handshake, without an alert.
-        if (reason.matches("(?is).*(EOF|connection reset|broken pipe|not HTTP/2|closed the connection).*")
-                && isRevocable()) {
+        if (Disconnects.caused(failure) && isRevocable()) {
             return reason.replaceFirst("the response is not HTTP/2.*", "the member closed the connection")
                     + "; the server has stopped or awaits its first quorum, or the client certificate is revoked (etcdctl cert issue creates a new one)"
                     + reloadFailure;
         }
-        boolean rejected = reason.matches("(?s).*Received fatal alert: (bad_certificate|unknown_ca|certificate_).*");
-        if (!rejected && !reason.contains("cluster secret")) {
+        TlsRefusal refusal = TlsRefusal.of(failure).orElse(null);
+        boolean rejected = refusal instanceof TlsRefusal.OwnCertificateRejected;
+        if (!rejected && !(refusal instanceof TlsRefusal.UnknownCa ca && ca.derived())) {
             return reason + reloadFailure;
         }
         TlsOptions.Local local = options.local();
@@ -89,7 +95,8 @@ public final class TlsContexts {
         String cause;
         if (options.secret() != null) {
             cause = "the server does not accept the first secret in "
-                    + options.secret().path() + "; compare the secrets and the clocks";
+                    + options.secret().path() + "; compare the secrets and the clocks: this machine's may be more than "
+                    + SelfIssued.BACKDATING.toDays() + " days ahead";
         } else if (!options.certificate().isEmpty()) {
             cause = "the server rejected " + options.certificate()
                     + ", which may be revoked, expired or from another CA; get a new certificate";

@@ -108,6 +108,8 @@ public sealed interface PeerProbe {
                     case Responding found ->
                         "cluster " + Long.toHexString(found.cluster().clusterId());
                     case Unreachable failed -> failed.reason();
+                    case RefusedByTls(String _, TlsRefusal.OwnCertificateRejected _, String reason) ->
+                        reason + "; it rejects this machine's certificate, so compare the clocks and the TLS settings";
                     case RefusedByTls failed -> failed.reason();
                     case Unknown failed -> failed.reason();
                     case OtherMember(String _, RunningCluster found) ->

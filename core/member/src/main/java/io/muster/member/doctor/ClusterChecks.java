@@ -1,5 +1,6 @@
 package io.muster.member.doctor;
 
+import io.muster.keyspace.membership.ClientUrls;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.keyspace.wire.Exposure;
 import io.muster.member.doctor.Examination.Observed;
@@ -38,6 +39,7 @@ final class ClusterChecks {
         checks.voters();
         checks.size();
         checks.removedMembers();
+        checks.sharedClientUrls();
         checks.store();
         checks.versions();
         checks.secrets();
@@ -70,8 +72,42 @@ final class ClusterChecks {
                             + needed + " must agree on a leader",
                     reachable >= needed
                             ? remedyWithAQuorumReachable(voters)
-                            : "start the other members. " + hintForNewMembers(voters)
-                                    + "If their addresses have changed: etcdctl readdress --data-dir DIR NAME=URL,... on each. If they are permanently lost, stop the survivors and run: etcdctl recover --data-dir DIR");
+                            : remedyWithoutAQuorum(voters, needed - reachable));
+        }
+    }
+
+    // A recovery beside members that run would create a second cluster.
+    private static String remedyWithoutAQuorum(List<Observed> voters, long missing) {
+        List<String> refused = voters.stream()
+                .filter(each -> !each.connected() && each.caller().refusal().isPresent())
+                .map(Observed::label)
+                .toList();
+        String tls = refused.isEmpty()
+                ? ""
+                : "correct what keeps TLS from connecting to " + String.join(", ", refused) + ", as reported below";
+        if (refused.size() >= missing) {
+            return tls
+                    + (refused.size() > 1
+                            ? "; if the cause is the same for all, it is probably on the reporting member"
+                            : "");
+        }
+        return (tls.isEmpty() ? "" : tls + ", and ") + "start the other members. " + hintForNewMembers(voters)
+                + "If their addresses have changed: etcdctl readdress --data-dir DIR NAME=URL,... on each. If they are permanently lost, stop the survivors and run: etcdctl recover --data-dir DIR";
+    }
+
+    private void sharedClientUrls() {
+        Examination.Replacement replacement = cluster.replacement();
+        List<String> shared = new ClientUrls(cluster.members().stream()
+                        .map(Observed::info)
+                        .filter(each -> replacement == null || each.id() != replacement.predecessor())
+                        .toList())
+                .shared();
+        if (!shared.isEmpty()) {
+            warning(
+                    "client-url",
+                    "several members advertise the client URL " + String.join(", ", shared)
+                            + ", so a tool that checks each member there can miss one that is down",
+                    "give each member only its own --advertise-client-urls. To keep a load balancer's name in the certificates, keep a URL of its own beside it, and monitor that");
         }
     }
 

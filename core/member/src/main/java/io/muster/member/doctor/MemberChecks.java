@@ -3,6 +3,7 @@ package io.muster.member.doctor;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.cluster.FirstStartProtocol;
 import io.muster.member.doctor.Examination.Observed;
+import io.muster.member.peer.DialFailure;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Vitals;
 import io.muster.member.repair.RepairAdvice;
@@ -84,6 +85,14 @@ final class MemberChecks {
                         "is connected, but has not reported its state",
                         "run etcdctl doctor again; if it runs an earlier release, upgrade it");
             }
+        } else if (member.caller().refusal().isPresent()
+                && member.caller().address().isEmpty()) {
+            DialFailure.RefusedByTls refused = member.caller().refusal().get();
+            error(
+                    "member-down",
+                    "is cut off by TLS at " + refused.url() + ": "
+                            + refused.advice().cause(),
+                    refused.advice().remedy());
         } else if (cluster.members().stream()
                 .flatMap(each -> each.vitals().stream())
                 .anyMatch(vitals -> vitals.connected().contains(id))) {
@@ -103,6 +112,11 @@ final class MemberChecks {
                     moved());
         } else if (keepsRestarting()) {
             error("member-down", "is unreachable at " + peerUrls + ", and " + losses(), READ_LOG);
+        } else if (member.caller().dialFailure().isPresent()) {
+            error(
+                    "member-down",
+                    "is unreachable at " + peerUrls + ": a process accepts connections there, but does not respond",
+                    "check on its machine whether it is paused, hangs or is overloaded, and which process has that port; restart it if it hangs");
         } else if (member.info().name().isEmpty()) {
             error(
                     "member-down",

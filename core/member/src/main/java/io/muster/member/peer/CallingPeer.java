@@ -1,9 +1,20 @@
 package io.muster.member.peer;
 
-/// Another member, as the links that it opens to this one show it.
+import java.util.Optional;
+
+/// Another member, as the connections between it and this one show it.
 ///
 /// @param address the IP address from which it is connected; empty while it is not
 /// @param recentLosses how many of its links have ended within the last minute
-public record CallingPeer(String address, int recentLosses) {
+/// @param dialFailure why this member's last attempt to connect failed; empty if it did not, or reached nothing
+public record CallingPeer(String address, int recentLosses, Optional<DialFailure> dialFailure) {
     public static final CallingPeer UNKNOWN = new CallingPeer("", 0);
+
+    public CallingPeer(String address, int recentLosses) {
+        this(address, recentLosses, Optional.empty());
+    }
+
+    public Optional<DialFailure.RefusedByTls> refusal() {
+        return dialFailure.filter(DialFailure.RefusedByTls.class::isInstance).map(DialFailure.RefusedByTls.class::cast);
+    }
 }

@@ -7,7 +7,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.net.URI;
@@ -33,6 +32,7 @@ final class LinkDialer {
     private final Supplier<Hello> hello;
     private final Verdicts verdicts;
     private final @Nullable ClientTls tls;
+    private final LinkAttempts attempts;
 
     @FunctionalInterface
     interface Verdicts {
@@ -49,12 +49,27 @@ final class LinkDialer {
         this.hello = hello;
         this.verdicts = verdicts;
         this.tls = tls;
+        this.attempts = new LinkAttempts(tls != null && !tls.secrets().isEmpty());
     }
 
     /// Opens a connection.
     ///
     /// @return a non-blocking connection that is ready for frames
     LinkChannel dial(String url) throws IOException {
+        try {
+            LinkChannel wire = open(url);
+            attempts.succeeded();
+            return wire;
+        } catch (IOException e) {
+            throw attempts.failed(url, e);
+        }
+    }
+
+    LinkAttempts attempts() {
+        return attempts;
+    }
+
+    private LinkChannel open(String url) throws IOException {
         URI uri = URI.create(url);
         boolean secure = Authority.isSecure(uri);
         if (tls != null) {
@@ -174,7 +189,7 @@ final class LinkDialer {
         boolean waits(boolean alsoToWrite) throws IOException {
             long rest = (deadline - System.nanoTime()) / 1_000_000;
             if (rest <= 0) {
-                throw new SocketTimeoutException(
+                throw new LinkAttempts.HelloTimeout(
                         "it did not respond to the hello within " + HELLO_TIMEOUT_MILLIS + " ms");
             }
             key.interestOps(alsoToWrite ? SelectionKey.OP_READ | SelectionKey.OP_WRITE : SelectionKey.OP_READ);

@@ -8,6 +8,7 @@ import io.muster.http.client.WebRequest;
 import io.muster.http.client.WebResponse;
 import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.member.cluster.RunningCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -87,7 +88,7 @@ public final class PeerFigures implements AutoCloseable {
                 WebRequest request =
                         WebRequest.get(URI.create(url + PeerHttp.FIGURES)).within(LIMIT);
                 WebResponse<byte[]> response = client().send(request, BYTES_MAX);
-                if (response.status() == 200) {
+                if (response.status() == 200 && isFrom(member, url, response)) {
                     return Optional.of(Json.MAPPER.readValue(response.body(), MemberFigures.class));
                 }
             } catch (IOException | IllegalArgumentException e) {
@@ -98,6 +99,18 @@ public final class PeerFigures implements AutoCloseable {
             }
         }
         return Optional.empty();
+    }
+
+    // The URL may belong to another member by now. Release 0.3.0 sends its ID only with the list of members, and
+    // earlier ones never.
+    private boolean isFrom(MemberInfo member, String url, WebResponse<byte[]> response)
+            throws IOException, InterruptedException {
+        String sender = response.header(RunningCluster.MEMBER_HEADER);
+        if (sender != null) {
+            return sender.equals(member.hexId());
+        }
+        RunningCluster found = RunningCluster.ask(client(), url, LIMIT);
+        return found.memberId() == 0 ? found.member(member.id()).isPresent() : found.memberId() == member.id();
     }
 
     private synchronized WebClient client() {

@@ -37,6 +37,7 @@ final class PeerHttp extends EntryHandler {
     private static final JsonFactory JSON = new JsonFactory();
 
     private final long clusterId;
+    private final long selfId;
     private final ClusterView cluster;
 
     private final @Nullable PeerApi api;
@@ -44,6 +45,7 @@ final class PeerHttp extends EntryHandler {
     private PeerHttp(PeerSettings settings, Routes routes, PortUsage usage, @Nullable PeerApi api) {
         super(routes, usage);
         this.clusterId = settings.clusterId();
+        this.selfId = settings.selfId();
         this.cluster = settings.cluster();
         this.api = api;
     }
@@ -59,7 +61,6 @@ final class PeerHttp extends EntryHandler {
             exchange.response()
                     .getHeaders()
                     .put(RunningCluster.LEADER_HEADER, Long.toHexString(http.cluster.leaderId()));
-            exchange.response().getHeaders().put(RunningCluster.MEMBER_HEADER, Long.toHexString(settings.selfId()));
             exchange.response()
                     .getHeaders()
                     .put(
@@ -92,6 +93,7 @@ final class PeerHttp extends EntryHandler {
     @Override
     protected RequestPath prepare(RequestPath path, Request request, Response response, Callback callback) {
         response.getHeaders().put("X-Etcd-Cluster-ID", Long.toHexString(clusterId));
+        response.getHeaders().put(RunningCluster.MEMBER_HEADER, Long.toHexString(selfId));
         return path;
     }
 

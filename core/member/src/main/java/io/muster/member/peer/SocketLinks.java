@@ -48,7 +48,7 @@ public final class SocketLinks implements PeerLinks {
     private final PeerRoute.Setup routes;
     private boolean closed;
 
-    private record Link(PeerRoute route, OutboundLink outbound, LinkProbe probe) {}
+    private record Link(PeerRoute route, OutboundLink outbound, LinkProbe probe, LinkAttempts attempts) {}
 
     /// See [PeerNetwork#connect].
     public SocketLinks(PeerSettings settings, FrameFilter filter, FrameReceiver receiver, MeterRegistry meters) {
@@ -143,7 +143,22 @@ public final class SocketLinks implements PeerLinks {
 
     @Override
     public CallingPeer caller(long member) {
-        return acceptor.caller(member);
+        CallingPeer caller = acceptor.caller(member);
+        Link link = links.get(member);
+        return link == null
+                ? caller
+                : new CallingPeer(
+                        caller.address(), caller.recentLosses(), link.attempts.at(knownUrls(member), ownLabel()));
+    }
+
+    private String ownLabel() {
+        return "member "
+                + settings.cluster().members().stream()
+                        .filter(each ->
+                                each.id() == settings.selfId() && !each.name().isEmpty())
+                        .map(MemberInfo::name)
+                        .findFirst()
+                        .orElse(Long.toHexString(settings.selfId()));
     }
 
     @Override
@@ -302,7 +317,7 @@ public final class SocketLinks implements PeerLinks {
             LinkProbe probe = new LinkProbe(id, this, traffic);
             OutboundLink outbound = new OutboundLink(
                     id, settings, route, links::size, dialler, probe, () -> peerUrls(id), () -> closeIfOutdated(id));
-            return new Link(route, outbound, probe);
+            return new Link(route, outbound, probe, dialler.attempts());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open a selector for a peer link", e);
         }

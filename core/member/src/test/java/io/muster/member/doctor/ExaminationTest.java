@@ -4,16 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.tls.TlsAdvice;
+import io.muster.common.tls.TlsRefusal;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.keyspace.wire.Exposure;
 import io.muster.member.health.Divergence;
 import io.muster.member.peer.CallingPeer;
+import io.muster.member.peer.DialFailure;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Vitals;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -39,6 +43,7 @@ class ExaminationTest {
         int certificateDays = 31;
         String version = "1.0";
         String trouble = "";
+        String balancer = "";
         List<String> alarms = List.of();
         List<String> open = List.of();
         List<Long> oneWay = List.of();
@@ -75,7 +80,9 @@ class ExaminationTest {
                             id,
                             "m" + id,
                             List.of("http://m" + id + ":2380"),
-                            List.of("http://m" + id + ":2379"),
+                            balancer.isEmpty()
+                                    ? List.of("http://m" + id + ":2379")
+                                    : List.of("http://m" + id + ":2379", balancer),
                             learner),
                     connected,
                     caller,
@@ -133,6 +140,35 @@ class ExaminationTest {
         assertTrue(down(new CallingPeer("", 3)).problem().contains("restart loop"));
         assertTrue(down(new CallingPeer("", 2)).remedy().startsWith("start its service"));
         assertEquals("warning restarts 3", findings(third -> third.caller = new CallingPeer("10.0.0.3", 3)));
+    }
+
+    @Test
+    void advisesNoStartOrRemovalOfAMemberThatRuns() {
+        String url = "https://m3:2380";
+        var advice = new TlsAdvice("its clock is wrong", "correct it");
+        var refused =
+                new CallingPeer("", 0, Optional.of(new DialFailure.RefusedByTls(url, new TlsRefusal.Other(), advice)));
+        assertEquals(
+                "member m3 is cut off by TLS at https://m3:2380: its clock is wrong",
+                down(refused).problem());
+        assertEquals("correct it", down(refused).remedy());
+        assertTrue(down(new CallingPeer("", 0, Optional.of(new DialFailure.Silent(url))))
+                .remedy()
+                .contains("paused"));
+
+        Report other = new Report();
+        other.connected = false;
+        other.caller = refused;
+        var members = List.of(new Report().as(1), other.as(2), other.as(3));
+        for (Problem found : examine(false, INDEX, Divergence.NONE, Set.of(1L, 2L, 3L), members, 3, null)) {
+            assertFalse(found.remedy().matches(".*(start|remove|recover|readdress).*"), found.remedy());
+        }
+    }
+
+    @Test
+    void warnsOfAClientUrlThatSeveralMembersAdvertise() {
+        assertEquals("warning client-url", findings(third -> third.balancer = "http://m1:2379"));
+        assertEquals("", findings(third -> third.balancer = "http://balancer:2379"));
     }
 
     @Test

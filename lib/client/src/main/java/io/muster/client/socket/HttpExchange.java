@@ -7,6 +7,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.ProtocolException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -87,7 +88,7 @@ public final class HttpExchange implements AutoCloseable {
         String line = readLine();
         String[] words = line.split(" ", 3);
         if (words.length < 2 || !words[0].startsWith("HTTP/1.")) {
-            throw new IOException("malformed HTTP response \"" + line + "\"");
+            throw new ProtocolException("malformed HTTP response \"" + line + "\"");
         }
         return (int) number(words[1], 10, 999);
     }
@@ -169,11 +170,11 @@ public final class HttpExchange implements AutoCloseable {
         try {
             long number = Long.parseUnsignedLong(text, radix);
             if (Long.compareUnsigned(number, max) > 0) {
-                throw new IOException("malformed HTTP response: " + text + " is too large");
+                throw new ProtocolException("malformed HTTP response: " + text + " is too large");
             }
             return number;
         } catch (NumberFormatException e) {
-            throw new IOException("malformed HTTP response: \"" + text + "\" is no number", e);
+            throw new ProtocolException("malformed HTTP response: \"" + text + "\" is no number");
         }
     }
 }

@@ -18,7 +18,7 @@ import javax.security.auth.x500.X500Principal;
 /// One of the two CAs of a cluster secret. Copies of its certificate differ in their bytes, but are interchangeable,
 /// because a trust anchor is a name and a key.
 public final class DerivedCa {
-    /// How long before its issue a certificate is valid, for clocks that differ.
+    /// How long before its issue a user's certificate is valid. Renewals in all releases subtract it from the dates.
     public static final Duration BACKDATING = Duration.ofDays(1);
 
     private static final Instant FROM = Instant.parse("2020-01-01T00:00:00Z");
@@ -68,25 +68,23 @@ public final class DerivedCa {
 
     /// Signs a client certificate.
     public X509Certificate issue(CertifiedClient client, PublicKey key, Instant now, Duration lifetime) {
-        return sign(new CertificateTemplate(
-                client.subject(),
-                key,
-                Purpose.CLIENT,
-                List.of(),
-                client.newSerial(),
-                now.minus(BACKDATING),
-                now.plus(lifetime)));
+        return issue(client, key, now.minus(BACKDATING), now.plus(lifetime));
     }
 
-    X509Certificate issue(Purpose purpose, List<String> hosts, PublicKey key, Instant now, Duration lifetime) {
+    X509Certificate issue(CertifiedClient client, PublicKey key, Instant from, Instant until) {
+        return sign(new CertificateTemplate(
+                client.subject(), key, Purpose.CLIENT, List.of(), client.newSerial(), from, until));
+    }
+
+    X509Certificate issue(Purpose purpose, List<String> hosts, PublicKey key, Instant from, Instant until) {
         return sign(new CertificateTemplate(
                 new X500Principal("CN=Muster " + name.role() + " port"),
                 key,
                 purpose,
                 hosts,
                 CertificateTemplate.randomSerial(),
-                now.minus(BACKDATING),
-                now.plus(lifetime)));
+                from,
+                until));
     }
 
     private X509Certificate sign(CertificateTemplate template) {

@@ -1,5 +1,9 @@
 package io.muster.common.secret;
 
+import static io.muster.common.tls.SelfIssued.BACKDATING;
+import static io.muster.common.tls.SelfIssued.LIFETIME;
+import static io.muster.common.tls.SelfIssued.RENEWAL;
+
 import io.muster.common.tls.CertificateTemplate.Purpose;
 import io.muster.common.tls.ChainCheck;
 import io.muster.common.tls.TlsFiles;
@@ -8,7 +12,6 @@ import io.muster.common.tls.TlsSource;
 import io.muster.common.tls.TrustedCas;
 import io.muster.common.tls.UnusableTls;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// A certificate that a holder of the secret issues for itself. It is renewed at the first use after it has become
 /// due, which needs neither a quorum nor a running process in between.
 public final class SecretTls implements TlsSource {
-    private static final Duration LIFETIME = Duration.ofDays(30);
-    private static final Duration RENEWAL = Duration.ofDays(10);
-
     private final SecretSettings settings;
     private final DerivedCa.Port port;
     private final BiFunction<SecretRing, Instant, TlsIdentity> issuer;
@@ -50,12 +50,18 @@ public final class SecretTls implements TlsSource {
         return new SecretTls(
                 settings,
                 port,
-                (ring, now) -> ring.issue(port, (ca, key) -> ca.issue(purpose, hosts, key, now, LIFETIME)));
+                (ring, now) -> ring.issue(
+                        port, (ca, key) -> ca.issue(purpose, hosts, key, now.minus(BACKDATING), now.plus(LIFETIME))));
     }
 
     /// For connections to client ports.
     public static SecretTls ofClient(SecretSettings settings, CertifiedClient client) {
-        return new SecretTls(settings, DerivedCa.Port.CLIENT, (ring, now) -> ring.issue(client, now, LIFETIME));
+        return new SecretTls(
+                settings,
+                DerivedCa.Port.CLIENT,
+                (ring, now) -> ring.issue(
+                        DerivedCa.Port.CLIENT,
+                        (ca, key) -> ca.issue(client, key, now.minus(BACKDATING), now.plus(LIFETIME))));
     }
 
     /// The certificate for the next connection.

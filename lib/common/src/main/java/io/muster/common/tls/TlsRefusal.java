@@ -1,5 +1,6 @@
 package io.muster.common.tls;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
@@ -12,15 +13,40 @@ public sealed interface TlsRefusal {
     /// The other side's certificate, or its CA, is expired or not yet valid by this machine's clock.
     ///
     /// @param now this machine's time at the check
-    /// @param derived whether a holder of the cluster secret issued the certificate
+    /// @param derived whether it is a server's certificate with the dates of [SelfIssued]
     record OutsideValidity(Instant notBefore, Instant notAfter, Instant now, boolean derived) implements TlsRefusal {
-        public boolean isExpired() {
-            return now.isAfter(notAfter);
+        /// What the dates show of the clocks. The text changes at most hourly, so that logs can omit repetitions.
+        ///
+        /// @param self this side, such as `this machine`
+        public String describe(String self) {
+            boolean expired = now.isAfter(notAfter);
+            if (!derived) {
+                return "by the clock of " + self + ", its certificate "
+                        + (expired
+                                ? "expired " + span(notAfter, now) + " ago"
+                                : "becomes valid only in " + span(now, notBefore));
+            }
+            // The server issued it when its clock showed this, and would have replaced it by the next renewal.
+            Instant issued = notAfter.minus(SelfIssued.LIFETIME);
+            long least = days(expired ? issued.plus(SelfIssued.RENEWAL) : issued, now);
+            return "its clock is about " + least + " to " + (least + SelfIssued.RENEWAL.toDays()) + " days "
+                    + (expired ? "behind" : "ahead of") + " the clock of " + self;
+        }
+
+        private static String span(Instant from, Instant to) {
+            long hours = Duration.between(from, to).toHours();
+            return hours < 2 ? "less than 2 hours" : hours < 48 ? hours + " hours" : days(from, to) + " days";
+        }
+
+        private static long days(Instant one, Instant other) {
+            return Duration.between(one, other).abs().plusHours(12).toDays();
         }
     }
 
     /// The other side's certificate is from a CA that this side does not trust, such as another secret's.
-    record UnknownCa() implements TlsRefusal {}
+    ///
+    /// @param derived whether that CA is one of a cluster secret
+    record UnknownCa(boolean derived) implements TlsRefusal {}
 
     /// The other side's certificate is trusted, but not for the host that was dialed.
     record WrongName() implements TlsRefusal {}

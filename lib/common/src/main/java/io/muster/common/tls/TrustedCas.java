@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /// Verifies certificate chains against trusted CAs. The JDK's PKIX implementation builds and validates the path.
@@ -92,12 +93,11 @@ public record TrustedCas(Set<X509Certificate> certificates) {
         if (failure != null) {
             throw failure;
         }
+        Optional<DerivedCaName> issuer = DerivedCaName.of(leaf.getIssuerX500Principal());
         throw new RefusedCertificate(
-                new TlsRefusal.UnknownCa(),
+                new TlsRefusal.UnknownCa(issuer.isPresent()),
                 UNKNOWN_CA
-                        + DerivedCaName.of(leaf.getIssuerX500Principal())
-                                .map(issuer -> ": " + issuer.mismatch(certificates))
-                                .orElse(""),
+                        + issuer.map(name -> ": " + name.mismatch(certificates)).orElse(""),
                 null);
     }
 
@@ -111,12 +111,14 @@ public record TrustedCas(Set<X509Certificate> certificates) {
         Instant until = certificate.getNotAfter().toInstant();
         Instant now = Instant.now();
         if (now.isBefore(from) || now.isAfter(until)) {
-            boolean derived =
-                    DerivedCaName.of(certificate.getIssuerX500Principal()).isPresent();
+            List<String> usages = Objects.requireNonNullElse(certificate.getExtendedKeyUsage(), List.of());
+            boolean derived = usages.contains(SERVER_AUTH)
+                    && DerivedCaName.of(certificate.getIssuerX500Principal()).isPresent();
+            var dates = new TlsRefusal.OutsideValidity(from, until, now, derived);
             throw new RefusedCertificate(
-                    new TlsRefusal.OutsideValidity(from, until, now, derived),
+                    dates,
                     "x509: certificate has expired or is not yet valid: " + certificate.getSubjectX500Principal()
-                            + " is valid from " + from + " until " + until,
+                            + " is valid from " + from + " until " + until + "; " + dates.describe("this machine"),
                     null);
         }
         if (!allows(certificate, usage)) {
@@ -184,7 +186,7 @@ public record TrustedCas(Set<X509Certificate> certificates) {
             parameters.addCertStore(CertStore.getInstance("Collection", new CollectionCertStoreParameters(chain)));
             CertPathBuilder.getInstance("PKIX").build(parameters);
         } catch (GeneralSecurityException e) {
-            throw new RefusedCertificate(new TlsRefusal.UnknownCa(), UNKNOWN_CA, e);
+            throw new RefusedCertificate(new TlsRefusal.UnknownCa(false), UNKNOWN_CA, e);
         }
     }
 }

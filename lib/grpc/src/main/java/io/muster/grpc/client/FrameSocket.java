@@ -248,9 +248,10 @@ final class FrameSocket {
                     established
                             ? "the member closed the connection"
                             : "the response is not HTTP/2; check the URL's scheme, and that the member serves v3",
-                    true);
+                    true,
+                    failure);
         }
-        return new Unreachable(Reason.of(failure), true);
+        return new Unreachable(Reason.of(failure), true, failure);
     }
 
     private int silenceMillis() {

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// A connection to one member, for any method of the v3 API. Unlike [EtcdClient] it repeats nothing, and reports
 /// errors as they arrive. May be used from any thread.
@@ -52,7 +53,13 @@ public final class V3Channel implements AutoCloseable {
     /// Why there is no connection.
     ///
     /// @param accepted whether the member accepted a connection, but the TLS or HTTP/2 handshake failed
-    public record Unreachable(String reason, boolean accepted) {}
+    /// @param failure what ended an accepted connection, if known
+    public record Unreachable(
+            String reason, boolean accepted, @Nullable Exception failure) {
+        public Unreachable(String reason, boolean accepted) {
+            this(reason, accepted, null);
+        }
+    }
 
     /// A streaming call. One thread may write while another reads.
     public interface Call extends AutoCloseable {

@@ -3,8 +3,10 @@ package io.muster.http.tls;
 import io.muster.common.os.Reason;
 import io.muster.common.secret.SecretTls;
 import io.muster.common.tls.ChainCheck;
+import io.muster.common.tls.SelfIssued;
 import io.muster.common.tls.SubjectNames;
 import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.TlsRefusal;
 import io.muster.common.tls.TlsSource;
 import io.muster.common.tls.TrustedCas;
 import io.muster.common.tls.UnusableTls;
@@ -262,9 +264,10 @@ public final class ServerTls {
         String reason = Reason.of(failure);
         // A client verifies the server first, so one with another secret never shows its certificate.
         if (files instanceof SecretTls
-                && (reason.contains("alert: certificate_unknown") || reason.contains("alert: unknown_ca"))) {
+                && TlsRefusal.of(failure).orElse(null) instanceof TlsRefusal.OwnCertificateRejected) {
             reason +=
-                    "; the other side has a different cluster secret or CA file, or uses an address that this server does not advertise";
+                    "; the other side has a different cluster secret or CA file, or uses an address that this server does not advertise, or the clocks are more than "
+                            + SelfIssued.BACKDATING.toDays() + " days apart";
         }
         LOG.info("TLS handshake error from {}: {}", event.getEndPoint().getRemoteSocketAddress(), reason);
     }

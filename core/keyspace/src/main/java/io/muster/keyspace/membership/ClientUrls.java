@@ -1,0 +1,49 @@
+package io.muster.keyspace.membership;
+
+import java.util.Comparator;
+import java.util.List;
+
+/// The client URLs of a cluster's members. One that several advertise, such as a load balancer's, identifies none.
+public record ClientUrls(List<MemberInfo> members) {
+    // A balancer that chooses at random misses a given member in all of them about once in 3,000 times.
+    private static final int ATTEMPTS_PER_MEMBER = 8;
+
+    /// The URLs that several members advertise, sorted.
+    public List<String> shared() {
+        return members.stream()
+                .flatMap(member -> member.clientUrls().stream())
+                .filter(this::isShared)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    public boolean isShared(String url) {
+        return advertisers(url) > 1;
+    }
+
+    /// A member's URLs, the shared ones last.
+    public List<String> ownFirst(MemberInfo member) {
+        return member.clientUrls().stream()
+                .sorted(Comparator.comparing(this::isShared))
+                .toList();
+    }
+
+    /// The URLs that only this member advertises; if there are none, its shared ones.
+    public List<String> mostSpecific(MemberInfo member) {
+        List<String> own =
+                member.clientUrls().stream().filter(url -> !isShared(url)).toList();
+        return own.isEmpty() ? member.clientUrls() : own;
+    }
+
+    /// How many connections to a URL to try while other members respond there.
+    public int attempts(MemberInfo member, String url) {
+        return isShared(url) && mostSpecific(member).contains(url) ? ATTEMPTS_PER_MEMBER * advertisers(url) : 1;
+    }
+
+    private int advertisers(String url) {
+        return (int) members.stream()
+                .filter(member -> member.clientUrls().contains(url))
+                .count();
+    }
+}
