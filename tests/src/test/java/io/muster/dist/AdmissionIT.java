@@ -71,7 +71,12 @@ class AdmissionIT extends AdmissionFixture {
     void fewRoutesTakeInputFromAnyone() {
         assertEquals(
                 // Whoever reaches the peer port can also open a link as a member; peer certificates protect both.
-                Set.of("client /log-in", "discovery /new", "peer /muster/side", "grpc /etcdserverpb.Auth/Authenticate"),
+                Set.of(
+                        "client /log-in",
+                        "discovery /new",
+                        "peer /muster/side",
+                        "peer /muster/addresses",
+                        "grpc /etcdserverpb.Auth/Authenticate"),
                 Stream.concat(http.stream(), grpc.stream())
                         .filter(each -> Set.of(Audience.ANYONE, Audience.ANYONE_IDENTIFIED)
                                 .contains(each.route().audience()))

@@ -26,11 +26,11 @@ import io.muster.member.cluster.Healing;
 import io.muster.member.cluster.JoinRules;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.Divergence;
+import io.muster.member.peer.AddressStatus;
 import io.muster.member.peer.CallingPeer;
 import io.muster.member.peer.ListenFailure;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.PeerPort;
-import io.muster.member.peer.Residence;
 import io.muster.member.peer.Vitals;
 import io.muster.member.repair.DamageWatch;
 import io.muster.member.repair.RepairNeed;
@@ -96,11 +96,8 @@ public final class Member implements MemberView, AutoCloseable {
                             settings.data(),
                             settings.peerPort(),
                             machine.network(),
-                            Residence.open(
-                                    files.residence(),
-                                    settings.membership().self().peerUrls(),
-                                    false,
-                                    machine.network()::localAddresses),
+                            MemberStorage.residence(
+                                    settings, machine, files.residence(), files.identity(), files.addresses(), false),
                             raft.maxClusterVersion(),
                             raft.election(),
                             machine.scheduler()),
@@ -115,7 +112,7 @@ public final class Member implements MemberView, AutoCloseable {
         Storage storage = MemberStorage.open(settings, machine, meters);
         try {
             MemberParts parts = new MemberParts(settings, storage, new DamageWatch(storage, repairs), machine, meters);
-            parts.start(settings.peerPort(), machine, meters);
+            parts.start(settings, machine, meters);
             return new Member(parts, settings.peerPort());
         } catch (RuntimeException e) {
             MemberStorage.closeAfter(e, storage);
@@ -302,7 +299,7 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public CompletableFuture<Optional<MemberFigures>> figures(MemberInfo member) {
-        if (isOneWay(member.id())) {
+        if (isOneWay(member.id()) || parts.links.search().hasMoved(member.id())) {
             return parts.links.figuresOf(member.id());
         }
         return member.id() == id()
@@ -314,6 +311,16 @@ public final class Member implements MemberView, AutoCloseable {
     @Override
     public boolean isConnected(long other) {
         return parts.links.isConnected(other);
+    }
+
+    /// Replaces the hints of a source, such as DNS: peer URLs at which members may be. They are not trusted.
+    public void hint(String source, List<String> peerUrls) {
+        parts.links.search().hint(source, peerUrls);
+    }
+
+    /// Whether this member has moved, and whether it needs hints.
+    public AddressStatus addresses() {
+        return parts.links.search().status();
     }
 
     /// Whether this member cannot dial the other one, and uses the connection that the other one has opened.

@@ -12,6 +12,7 @@ import io.muster.consensus.RaftEngine;
 import io.muster.host.loop.Scheduler;
 import io.muster.host.process.ProcessMeters;
 import io.muster.keyspace.Failure;
+import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.store.Store;
 import io.muster.member.apply.V3Replica;
@@ -35,7 +36,6 @@ import io.muster.member.membership.VersionGuard;
 import io.muster.member.membership.VersionRaiser;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.PeerFigures;
-import io.muster.member.peer.PeerPort;
 import io.muster.member.peer.PeerSettings;
 import io.muster.member.peer.Residence;
 import io.muster.member.peer.Vitals;
@@ -190,6 +190,8 @@ final class MemberParts {
                 keyspace,
                 clients,
                 this::ownFigures,
+                history::heldId,
+                conditions.add(BackgroundJob.PEER_URL),
                 forced,
                 patience,
                 scheduler));
@@ -226,7 +228,7 @@ final class MemberParts {
 
     /// Opens the v3 store and the peer port, applies the committed log, and starts the periodic tasks. A failure
     /// leaves only the storage open.
-    void start(PeerPort peerPort, Machine machine, MeterRegistry meters) {
+    void start(MemberSettings given, Machine machine, MeterRegistry meters) {
         Duration election = settings.election();
         try {
             v3.recover();
@@ -235,10 +237,10 @@ final class MemberParts {
                     new PeerSettings(
                             membership.clusterId(),
                             membership.self().id(),
-                            peerPort,
+                            given.peerPort(),
                             members.known,
                             election,
-                            residence(machine)),
+                            residence(given, machine)),
                     new HistoryGate(
                             history,
                             histories,
@@ -280,15 +282,15 @@ final class MemberParts {
     }
 
     // A member without peers records nothing until one dials it. The engine has taken over the recovered entries.
-    private Residence residence(Machine machine) {
+    private Residence residence(MemberSettings given, Machine machine) {
         Storage.Recovered found = storage.recovered();
         boolean isNew = membership.members().size() > 1
                 && !found.lacking()
                 && engine.lastIndex() == found.entriesAfter()
                 && found.entriesAfter() <= SnapshotMeta.RESTORED_INDEX
                 && found.votes().stream().allMatch(vote -> vote.votedFor() == 0);
-        return Residence.open(
-                storage.residence(), membership.self().peerUrls(), isNew, machine.network()::localAddresses);
+        return MemberStorage.residence(
+                given, machine, storage.residence(), storage.identity(), storage.addresses(), isNew);
     }
 
     private void reportRecovery() {

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.common.os.Reason;
 import io.muster.member.cluster.Membership;
 import io.muster.member.membership.VersionGuard;
+import io.muster.member.peer.Residence;
 import io.muster.member.replica.Machine;
 import io.muster.member.replica.MemberSettings;
 import io.muster.member.replica.RestoredStart;
@@ -12,10 +13,13 @@ import io.muster.storage.Disk;
 import io.muster.storage.MemberFiles;
 import io.muster.storage.MemberIdentity;
 import io.muster.storage.MeteredDisk;
+import io.muster.storage.PendingAddresses;
 import io.muster.storage.Precedence;
+import io.muster.storage.ResidenceFile;
 import io.muster.storage.Storage;
 import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
+import java.util.List;
 
 /// Opens the data directory of a starting member.
 final class MemberStorage {
@@ -94,6 +98,27 @@ final class MemberStorage {
             closeAfter(e, files);
             throw e;
         }
+    }
+
+    /// @param isNew see [Residence#open]
+    static Residence residence(
+            MemberSettings settings,
+            Machine machine,
+            ResidenceFile file,
+            MemberIdentity identity,
+            PendingAddresses pending,
+            boolean isNew) {
+        List<String> advertised = settings.membership().self().peerUrls();
+        List<String> listed = identity.members().stream()
+                .filter(member -> member.id() == identity.memberId())
+                .flatMap(member -> member.peerUrls().stream())
+                .toList();
+        return Residence.open(file, advertised, isNew, machine.network()::localAddresses)
+                .startedWith(
+                        settings.namesPeers()
+                                ? advertised
+                                : pending.of(identity.memberId()).orElse(List.of()),
+                        listed);
     }
 
     static void closeAfter(RuntimeException fault, AutoCloseable opened) {

@@ -119,6 +119,13 @@ record MemberLaunch(
                 config.clients().limits().patience(),
                 mode::forPeers);
         return new MemberSettings(
-                membership, config.data(), config.raft(), peerPort, forced, OffsetClock.ofProcess(), written);
+                membership,
+                config.data(),
+                config.raft(),
+                peerPort,
+                forced,
+                OffsetClock.ofProcess(),
+                written,
+                config.addresses().namesOwnPeerUrls());
     }
 }

@@ -37,6 +37,8 @@ public final class KnownMembers implements ClusterView {
     private final List<MemberInfo> leftBehind;
     private final BooleanSupplier leavingOthers;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
+    private final LongSupplier appliedIndex;
+    private final LongSupplier history;
     private volatile Function<String, Optional<String>> sides = _ -> Optional.empty();
 
     KnownMembers(
@@ -46,6 +48,8 @@ public final class KnownMembers implements ClusterView {
             Supplier<Group> group,
             Keyspace keyspace,
             LongSupplier leaderId,
+            LongSupplier appliedIndex,
+            LongSupplier history,
             Function<MemberChange, CompletableFuture<CommandOutcome>> change,
             Supplier<MemberFigures> figures,
             Supplier<PendingAddresses> addresses,
@@ -57,6 +61,8 @@ public final class KnownMembers implements ClusterView {
         this.figures = figures;
         this.keyspace = keyspace;
         this.leaderId = leaderId;
+        this.appliedIndex = appliedIndex;
+        this.history = history;
         this.change = change;
         this.identity = identity;
         this.supportedVersion = supportedVersion;
@@ -125,6 +131,16 @@ public final class KnownMembers implements ClusterView {
     @Override
     public int version() {
         return store.cluster().version();
+    }
+
+    @Override
+    public long appliedIndex() {
+        return appliedIndex.getAsLong();
+    }
+
+    @Override
+    public long history() {
+        return history.getAsLong();
     }
 
     @Override

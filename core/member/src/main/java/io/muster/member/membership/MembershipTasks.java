@@ -7,6 +7,7 @@ import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.MembershipOutcome;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -71,6 +73,8 @@ public final class MembershipTasks {
             ReplicatedKeyspace keyspace,
             ClientKeyspace clients,
             Supplier<MemberFigures> ownFigures,
+            LongSupplier history,
+            JobStatus moveStatus,
             long forcedIndex,
             long timeoutNanos,
             Scheduler scheduler) {}
@@ -87,7 +91,7 @@ public final class MembershipTasks {
         this.store = setup.store();
         this.keyspace = setup.keyspace();
         this.clients = setup.clients();
-        this.mover = new AddressMover(storage, store, keyspace, engine, move -> decide(move, false));
+        this.mover = new AddressMover(setup, move -> decide(move, false));
         this.known = new KnownMembers(
                 storage.identity(),
                 raft.maxClusterVersion(),
@@ -95,6 +99,8 @@ public final class MembershipTasks {
                 engine::group,
                 clients,
                 () -> engine.status().leaderId(),
+                () -> engine.status().index(),
+                setup.history(),
                 this::change,
                 setup.ownFigures(),
                 mover::pending,

@@ -43,6 +43,16 @@ public interface ClusterView {
     /// The cluster version, as far as this member has applied the log.
     int version();
 
+    /// The last Raft entry that this member has applied; 0 while it has no usable data.
+    default long appliedIndex() {
+        return 0;
+    }
+
+    /// The ID of the history that its log belongs to; 0 if that is unknown.
+    default long history() {
+        return 0;
+    }
+
     /// The highest cluster version that this member supports.
     int supportedVersion();
 

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 ///
 /// 1. The process responded when this member dialled a listed URL.
 /// 2. It has called, and its [Residence] names a listed URL.
-/// 3. It responded at a URL from a hello, as a member does that was moved while this one was away.
+/// 3. It responded at a new URL, where the [PeerSearch] has admitted it.
+/// 4. It is still connected at a URL that an operator has since replaced.
 ///
 /// @param process the one that counts as the member; 0 if none has given evidence
 /// @param listed the member's peer URLs; empty if it was added while this member was away
@@ -21,15 +22,19 @@ record ListedProcess(long process, List<String> listed) {
     /// Decides again. Among equal claims, the present process stays.
     ///
     /// @param connections oldest first
-    ListedProcess among(List<PeerConnection> connections, List<String> urls) {
+    /// @param moved see [PeerSearch#admittedProcess]
+    /// @param led whether this member has a leader. Without one, it may be replaying outdated listings
+    ListedProcess among(List<PeerConnection> connections, List<String> urls, long moved, boolean led) {
         ListedProcess next = new ListedProcess(process, urls);
+        connections.forEach(each -> each.wasListed |= led && next.isAtListedUrl(each));
         List<PeerConnection> residents =
                 connections.stream().filter(next::isResident).toList();
         long found = Stream.of(
                         connections.reversed().stream().filter(next::isAtListedUrl),
                         residents.stream().filter(each -> processOf(each) == process),
                         residents.stream(),
-                        connections.reversed().stream().filter(PeerConnection::isDialled))
+                        connections.stream().filter(each -> each.isDialled() && processOf(each) == moved),
+                        connections.reversed().stream().filter(each -> each.wasListed))
                 .flatMap(each -> each)
                 .mapToLong(ListedProcess::processOf)
                 .filter(each -> each != 0)
@@ -39,12 +44,16 @@ record ListedProcess(long process, List<String> listed) {
     }
 
     /// Whether the other end of a connection counts as the member.
-    boolean accepts(PeerConnection connection, int clusterVersion) {
+    ///
+    /// @param introduces whether this member exchanges [Introduction]s with those that support them
+    boolean accepts(PeerConnection connection, int clusterVersion, boolean introduces) {
         if (connection.theirs != null) {
             return connection.theirs.process() == process;
         }
         if (connection.isDialled()) {
-            return process == 0 || isAtListedUrl(connection);
+            boolean willIntroduce =
+                    introduces && Feature.SINGLE_CONNECTION.isIn(Math.max(clusterVersion, connection.version));
+            return isAtListedUrl(connection) || (process == 0 && (connection.wasListed || !willIntroduce));
         }
         // An earlier release gives no evidence. It gets no responses unless it can be dialled.
         return connection.spoke && process == 0 && !Feature.SINGLE_CONNECTION.isIn(clusterVersion);

@@ -15,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +39,6 @@ final class OutboundLink implements AutoCloseable {
     private final IntSupplier links;
     private final LinkDialer dialler;
     private final LinkProbe probe;
-    private final Supplier<List<String>> peerUrls;
     private final Runnable onVersion;
     private final Selector selector;
     private final Thread thread;
@@ -53,15 +51,16 @@ final class OutboundLink implements AutoCloseable {
     /// One connection.
     ///
     /// @param demands those of this member's peer port when the other side was checked against them
+    /// @param claimed this member's new peer URLs in its hello
     private record Dialled(
             LinkChannel channel,
             LinkWriter writer,
             ReturnReader reader,
             PeerConnection connection,
-            List<ServerTls.ClientAuthentication> demands) {}
+            List<ServerTls.ClientAuthentication> demands,
+            List<String> claimed) {}
 
     /// @param links the number of links that share the memory for waiting frames
-    /// @param peerUrls the addresses to connect to, requested for each attempt
     /// @param onVersion called when a connection is up and the other side's version is known
     OutboundLink(
             long peer,
@@ -70,7 +69,6 @@ final class OutboundLink implements AutoCloseable {
             IntSupplier links,
             LinkDialer dialler,
             LinkProbe probe,
-            Supplier<List<String>> peerUrls,
             Runnable onVersion)
             throws IOException {
         this.peer = peer;
@@ -79,7 +77,6 @@ final class OutboundLink implements AutoCloseable {
         this.links = links;
         this.dialler = dialler;
         this.probe = probe;
-        this.peerUrls = peerUrls;
         this.onVersion = onVersion;
         this.selector = Selector.open();
         this.thread = Thread.ofPlatform()
@@ -118,7 +115,7 @@ final class OutboundLink implements AutoCloseable {
         try (Selector own = selector) {
             while (!closed) {
                 try {
-                    List<String> urls = peerUrls.get();
+                    List<String> urls = route.urlsToDial();
                     if (urls.isEmpty()) {
                         throw new IOException("it has no peer URL");
                     }
@@ -128,7 +125,7 @@ final class OutboundLink implements AutoCloseable {
                         pauseMillis = FIRST_PAUSE_MILLIS;
                     }
                     down(e);
-                    called |= attempt >= peerUrls.get().size();
+                    called |= attempt >= route.urlsToDial().size();
                 }
                 if (!closed) {
                     own.select(pauseMillis);
@@ -149,6 +146,7 @@ final class OutboundLink implements AutoCloseable {
 
     // From now on, frames wait for this connection.
     private Dialled dial(String url) throws IOException {
+        List<String> claimed = route.claimedUrls();
         LinkChannel channel = dialler.dial(url);
         try {
             List<ServerTls.ClientAuthentication> demands = demands();
@@ -159,7 +157,7 @@ final class OutboundLink implements AutoCloseable {
             // The first acknowledgement came with the welcome. If TLS has buffered it, the selector cannot tell.
             var _ = writer.isDeaf(reader.read());
             route.dialled(connection);
-            return new Dialled(channel, writer, reader, connection, demands);
+            return new Dialled(channel, writer, reader, connection, demands, claimed);
         } catch (IOException | IllegalArgumentException e) {
             closeQuietly(channel);
             throw e;
@@ -240,6 +238,10 @@ final class OutboundLink implements AutoCloseable {
     private void look(Dialled dialled, int looks) throws IOException {
         if (!dialled.demands.equals(demands())) {
             throw new IOException("this member's rules for peer certificates have changed");
+        }
+        // An earlier release learns of a move only from a hello.
+        if (!dialled.claimed.containsAll(route.claimedUrls()) && !dialled.connection.isIntroduced()) {
+            throw new IOException("this member has a new peer URL to announce");
         }
         route.refresh();
         probe.connected();

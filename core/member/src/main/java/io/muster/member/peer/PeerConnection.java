@@ -31,6 +31,8 @@ final class PeerConnection {
     long turn;
     long finished;
     boolean invited;
+    /// Whether the URL that was dialled has been a listed one while this member had a leader.
+    boolean wasListed;
     volatile boolean spoke;
     volatile boolean silent;
     volatile boolean accepted;

@@ -27,7 +27,7 @@ public final class PeerFigures implements AutoCloseable {
     private static final int BYTES_MAX = 1 << 16;
 
     // Made with the first question, because the library costs each member 3 MB.
-    private static final class Json {
+    static final class Json {
         static final ObjectMapper MAPPER =
                 new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     }

@@ -29,7 +29,7 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /// The HTTP paths of the peer port: `/members` for a member that wants to join, `/version`, `/muster/figures` for
-/// the page of another member, that of [SideCalls], and the paths of [PeerPort#api].
+/// the page of another member, those of [SideCalls] and [AddressCalls], and those of [PeerPort#api].
 final class PeerHttp extends EntryHandler {
     /// The path of a member's [MemberFigures].
     static final String FIGURES = "/muster/figures";
@@ -50,7 +50,7 @@ final class PeerHttp extends EntryHandler {
         this.api = api;
     }
 
-    static PeerHttp of(PeerSettings settings, PortUsage usage) {
+    static PeerHttp of(PeerSettings settings, PortUsage usage, PeerSearch search) {
         Function<ClusterView, PeerApi> more = settings.port().api();
         PeerApi api = more == null ? null : more.apply(settings.cluster());
         Routes routes = new Routes("peer", api == null ? Gatekeeper.withoutUsers(Audience.ANYONE) : api);
@@ -80,6 +80,9 @@ final class PeerHttp extends EntryHandler {
         routes.add(
                 new Route("PUT", SideCalls.PATH, Audience.ANYONE, Body.flat(SideCalls.MAX_BYTES)),
                 exchange -> Thread.startVirtualThread(() -> http.compareSides(exchange)));
+        routes.add(
+                new Route("PUT", AddressCalls.PATH, Audience.ANYONE, Body.json(AddressCalls.MAX_BYTES)),
+                exchange -> Thread.startVirtualThread(() -> exchangeAddresses(exchange, search)));
         if (api != null) {
             api.addTo(routes);
         }
@@ -119,6 +122,20 @@ final class PeerHttp extends EntryHandler {
         exchange.response().setStatus(status);
         exchange.response().getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain; charset=utf-8");
         exchange.response().write(true, StandardCharsets.UTF_8.encode(text), exchange.callback());
+    }
+
+    private static void exchangeAddresses(Exchange exchange, PeerSearch search) {
+        Response response = exchange.response();
+        ByteBuffer body;
+        try {
+            body = ByteBuffer.wrap(AddressCalls.encode(search.respond(AddressCalls.decode(exchange.body()))));
+            response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
+        } catch (IOException e) {
+            body = StandardCharsets.UTF_8.encode("malformed report of addresses\n");
+            response.setStatus(400);
+            response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain; charset=utf-8");
+        }
+        response.write(true, body, exchange.callback());
     }
 
     private String founders() {

@@ -21,6 +21,9 @@ public interface PeerLinks extends AutoCloseable {
     /// Sends a small frame ahead of those of [#send], or after them if the member does not support that.
     boolean sendUrgent(long to, ByteBuffer frame);
 
+    /// The search for members that have moved, which the owner must tick.
+    PeerSearch search();
+
     /// Whether there is a connection to send on.
     boolean isConnected(long to);
 

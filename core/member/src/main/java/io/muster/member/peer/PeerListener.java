@@ -31,7 +31,7 @@ final class PeerListener implements AutoCloseable {
     /// Listens on all addresses or on none.
     ///
     /// @throws ListenFailure naming the address that is not available
-    static PeerListener open(PeerSettings settings, LinkAcceptor links) {
+    static PeerListener open(PeerSettings settings, LinkAcceptor links, PeerSearch search) {
         List<PeerPort.Listen> addresses = settings.port().listen();
         PortUsage usage = PortUsage.ofSidePort(settings.port().clientTimeout());
         QueuedThreadPool threads = new QueuedThreadPool(8 + 2 * addresses.size(), 2);
@@ -54,7 +54,7 @@ final class PeerListener implements AutoCloseable {
                     () -> ListenSockets.bind(listen.address()),
                     protocols.toArray(ConnectionFactory[]::new)));
         }
-        server.setHandler(PeerHttp.of(settings, usage));
+        server.setHandler(PeerHttp.of(settings, usage, search));
         for (int i = 0; i < addresses.size(); i++) {
             open(
                     server,

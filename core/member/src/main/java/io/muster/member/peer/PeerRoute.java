@@ -6,6 +6,7 @@ import io.muster.consensus.Outbox;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
@@ -33,6 +34,7 @@ final class PeerRoute {
     record Setup(
             PeerSettings settings,
             long process,
+            PeerSearch search,
             FrameReceiver receiver,
             Delivery delivery,
             IntSupplier peers,
@@ -55,7 +57,7 @@ final class PeerRoute {
 
     // Changed under both locks.
     private final List<PeerConnection> connections = new ArrayList<>();
-    private ListedProcess member = ListedProcess.NONE;
+    private volatile ListedProcess member = ListedProcess.NONE;
     private volatile @Nullable Incoming incoming;
     private long incomingProcess;
     private long incomingTurn;
@@ -112,6 +114,26 @@ final class PeerRoute {
     boolean isOneWay() {
         PeerConnection connection = outgoing;
         return connection != null && !connection.isDialled();
+    }
+
+    /// The process that counts as the member, if it is connected and has introduced itself.
+    Optional<AddressReport.Seen> counted() {
+        PeerConnection connection = outgoing;
+        long process = member.process();
+        return connection == null || process == 0
+                ? Optional.empty()
+                : Optional.of(
+                        new AddressReport.Seen(peer, process, connection.dialled, AddressReport.Evidence.COUNTED));
+    }
+
+    /// See [PeerSearch#urlsOf].
+    List<String> urlsToDial() {
+        return setup.search.urlsOf(peer, isOneWay());
+    }
+
+    /// See [PeerSearch#claimedUrls].
+    List<String> claimedUrls() {
+        return setup.search.claimedUrls();
     }
 
     /// See [PeerLinks#versionOf].
@@ -262,11 +284,12 @@ final class PeerRoute {
         synchronized (receiving) {
             List<String> listed = cluster.peerUrls(peer);
             int clusterVersion = cluster.version();
+            boolean led = cluster.leaderId() != 0;
             synchronized (sending) {
                 change.run();
-                member = member.among(connections, listed);
+                member = member.among(connections, listed, setup.search.admittedProcess(peer), led);
                 for (PeerConnection each : connections) {
-                    each.accepted = member.accepts(each, clusterVersion);
+                    each.accepted = member.accepts(each, clusterVersion, introduces());
                     if (each.isDialled() && !each.accepted && each.theirs != null) {
                         each.wire.close();
                     }

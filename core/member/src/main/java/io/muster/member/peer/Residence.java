@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
 /// inherits the record, but its files or its machine's addresses differ, so it claims nothing until it is
 /// reached itself. The listen addresses are left out, because a relay may be in front of them.
 ///
+/// The same file holds the [AddressRecord], which a copy inherits.
+///
 /// May be used from any thread.
 public final class Residence {
     /// That of a member without files. It never claims a URL.
@@ -30,6 +32,8 @@ public final class Residence {
     private final String place;
     private final Supplier<List<String>> addresses;
     private volatile @Nullable Stay stay;
+    private volatile AddressRecord record = AddressRecord.NONE;
+    private volatile boolean followsFlags;
 
     /// @param place the location of the files, and the advertised peer URLs
     /// @param addresses those of the machine
@@ -39,9 +43,8 @@ public final class Residence {
             return place + "\n" + String.join(",", addresses) + "\n" + String.join(",", urls) + "\n";
         }
 
-        static Optional<Stay> parse(String text) {
-            List<String> lines = text.lines().toList();
-            return lines.size() == 3
+        static Optional<Stay> parse(List<String> lines) {
+            return lines.size() >= 3
                     ? Optional.of(new Stay(lines.get(0), split(lines.get(1)), split(lines.get(2))))
                     : Optional.empty();
         }
@@ -70,18 +73,56 @@ public final class Residence {
         try {
             String place = file.location() + " " + advertised.stream().sorted().toList();
             Optional<String> saved = file.read();
-            Stay stay = saved.flatMap(Stay::parse)
-                    .filter(found -> found.place.equals(place))
-                    .orElse(null);
+            List<String> lines = saved.stream().flatMap(String::lines).toList();
+            Stay stay =
+                    Stay.parse(lines).filter(found -> found.place.equals(place)).orElse(null);
             Residence residence = new Residence(file, place, addresses, stay);
+            residence.record = lines.stream()
+                    .skip(3)
+                    .findFirst()
+                    .flatMap(AddressRecord::parse)
+                    .orElse(AddressRecord.NONE);
             if (isNew && saved.isEmpty()) {
-                residence.save(new Stay(place, addresses.get(), advertised));
+                residence.stay = new Stay(place, addresses.get(), advertised);
+                residence.save();
             }
             return residence;
         } catch (IOException e) {
             LOG.warn("cannot read where this member has run; the others must dial it: {}", Reason.of(e));
             return NONE;
         }
+    }
+
+    /// Notes the peer URLs of this start, and waits for the disk if they are news.
+    ///
+    /// @param configured empty if the operator has named none, so that the member does not move
+    /// @param listed those that the data directory lists
+    public Residence startedWith(List<String> configured, List<String> listed) {
+        AddressRecord before = record;
+        if (file != null) {
+            followsFlags = !configured.isEmpty();
+            record = before.equals(AddressRecord.NONE)
+                    ? AddressRecord.first(configured, listed)
+                    : before.startedWith(configured, listed);
+        }
+        if (!record.equals(before)) {
+            save();
+        }
+        return this;
+    }
+
+    /// Whether the member is to be listed at its configured peer URLs.
+    boolean followsFlags() {
+        return followsFlags;
+    }
+
+    AddressRecord addresses() {
+        return record;
+    }
+
+    /// Takes effect at once, and is durable after [#save].
+    void setAddresses(AddressRecord next) {
+        record = next;
     }
 
     /// The peer URLs that are known to lead to this process; empty if it may be a copy.
@@ -109,18 +150,19 @@ public final class Residence {
                 .sorted()
                 .toList();
         Stay next = new Stay(place, now, urls);
-        if (!next.equals(known)) {
-            save(next);
+        if (file != null && !next.equals(known)) {
+            stay = next;
+            save();
         }
     }
 
-    private void save(Stay next) {
+    synchronized void save() {
         if (file == null) {
             return;
         }
-        stay = next;
+        Stay known = stay;
         try {
-            file.save(next.toText());
+            file.save((known == null ? "\n\n\n" : known.toText()) + record.toText() + "\n");
         } catch (IOException e) {
             LOG.warn("cannot save where this member runs; after a restart, the others must dial it: {}", Reason.of(e));
         }

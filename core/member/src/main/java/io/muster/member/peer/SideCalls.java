@@ -64,7 +64,7 @@ final class SideCalls implements AutoCloseable {
     }
 
     // Most members never need one.
-    private synchronized WebClient client() throws IOException {
+    synchronized WebClient client() throws IOException {
         if (closed) {
             throw new IOException("the member has stopped");
         }

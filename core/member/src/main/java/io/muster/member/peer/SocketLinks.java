@@ -11,7 +11,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,11 +39,12 @@ public final class SocketLinks implements PeerLinks {
     private final LinkAcceptor acceptor = new LinkAcceptor(this);
     private final @Nullable PeerListener listener;
     private final Map<Long, Link> links = new ConcurrentHashMap<>();
-    private final Map<Long, List<String>> toldUrls = new ConcurrentHashMap<>();
+    private final Set<Long> callers = ConcurrentHashMap.newKeySet();
     private final Set<Long> displaced = ConcurrentHashMap.newKeySet();
     private final RemovedCallers removedCallers = new RemovedCallers();
     private final SideCalls sideCalls;
     private final LinkCalls linkCalls;
+    private final PeerSearch search;
     private final PeerRoute.Setup routes;
     private boolean closed;
 
@@ -59,15 +59,17 @@ public final class SocketLinks implements PeerLinks {
         this.sideCalls = new SideCalls(settings.port().calling());
         long process = Scheduler.SYSTEM.random() | 1;
         this.linkCalls = new LinkCalls(this, settings.cluster(), process);
+        this.search = new PeerSearch(settings, process, new SearchTransport(), Thread::startVirtualThread);
         this.routes = new PeerRoute.Setup(
                 settings,
                 process,
+                search,
                 receiver,
                 this::received,
                 links::size,
                 Thread::startVirtualThread,
                 from -> removal.received(from, Hello.GONE));
-        this.listener = settings.port().listen().isEmpty() ? null : PeerListener.open(settings, acceptor);
+        this.listener = settings.port().listen().isEmpty() ? null : PeerListener.open(settings, acceptor, search);
         follow(Set.of());
     }
 
@@ -79,10 +81,10 @@ public final class SocketLinks implements PeerLinks {
         Set<Long> known = new HashSet<>(also);
         settings.cluster().members().forEach(member -> known.add(member.id()));
         known.remove(settings.selfId());
-        toldUrls.keySet().removeIf(id -> settings.cluster().isGone(id));
+        callers.removeIf(id -> settings.cluster().isGone(id));
         known.forEach(this::reach);
         for (long id : List.copyOf(links.keySet())) {
-            if (!known.contains(id) && !toldUrls.containsKey(id)) {
+            if (!known.contains(id) && !callers.contains(id)) {
                 leave(id);
             }
         }
@@ -110,6 +112,11 @@ public final class SocketLinks implements PeerLinks {
             traffic.failed(to);
         }
         return sent;
+    }
+
+    @Override
+    public PeerSearch search() {
+        return search;
     }
 
     @Override
@@ -261,7 +268,8 @@ public final class SocketLinks implements PeerLinks {
         if (closed || (back == null && strangers() >= STRANGERS_MAX)) {
             return false;
         }
-        toldUrls.put(hello.from(), hello.peerUrls());
+        callers.add(hello.from());
+        search.told(hello.from(), hello.peerUrls());
         reach(hello.from());
         if (back != null) {
             back.outbound.nudge();
@@ -282,7 +290,7 @@ public final class SocketLinks implements PeerLinks {
     }
 
     private long strangers() {
-        return toldUrls.keySet().stream().filter(id -> knownUrls(id).isEmpty()).count();
+        return callers.stream().filter(id -> knownUrls(id).isEmpty()).count();
     }
 
     private void reach(long id) {
@@ -304,6 +312,7 @@ public final class SocketLinks implements PeerLinks {
             traffic.leave(id);
         }
         displaced.remove(id);
+        search.forget(id);
         acceptor.close(id);
     }
 
@@ -315,8 +324,8 @@ public final class SocketLinks implements PeerLinks {
                     settings.port().calling());
             PeerRoute route = new PeerRoute(id, routes);
             LinkProbe probe = new LinkProbe(id, this, traffic);
-            OutboundLink outbound = new OutboundLink(
-                    id, settings, route, links::size, dialler, probe, () -> peerUrls(id), () -> closeIfOutdated(id));
+            OutboundLink outbound =
+                    new OutboundLink(id, settings, route, links::size, dialler, probe, () -> closeIfOutdated(id));
             return new Link(route, outbound, probe, dialler.attempts());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open a selector for a peer link", e);
@@ -337,20 +346,27 @@ public final class SocketLinks implements PeerLinks {
     }
 
     private Hello hello(long to) {
-        return new Hello(Hello.FORMAT, settings.clusterId(), settings.selfId(), to, knownUrls(settings.selfId()));
-    }
-
-    // The committed addresses come first. If the member has moved while this one was away, its own hello has
-    // newer ones. It has not if it calls from its listed address.
-    private List<String> peerUrls(long id) {
-        Set<String> urls = new LinkedHashSet<>(knownUrls(id));
-        if (urls.isEmpty() || !isOneWay(id)) {
-            urls.addAll(toldUrls.getOrDefault(id, List.of()));
-        }
-        return List.copyOf(urls);
+        return new Hello(Hello.FORMAT, settings.clusterId(), settings.selfId(), to, search.ownUrls());
     }
 
     private List<String> knownUrls(long id) {
         return settings.cluster().peerUrls(id);
+    }
+
+    private final class SearchTransport implements PeerSearch.Transport {
+        @Override
+        public CompletableFuture<AddressReply> exchange(String url, AddressReport own) {
+            return new AddressCalls(sideCalls).exchange(url, own);
+        }
+
+        @Override
+        public boolean isConnected(long member) {
+            return SocketLinks.this.isConnected(member);
+        }
+
+        @Override
+        public Optional<AddressReport.Seen> counted(long member) {
+            return Optional.ofNullable(links.get(member)).flatMap(link -> link.route.counted());
+        }
     }
 }

@@ -46,6 +46,7 @@ public final class RepairWait implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RepairWait.class);
 
     private static final long REMINDER_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final Duration SEARCH_TICK = Duration.ofMillis(100);
 
     private final Setup setup;
     private final RepairNeed need;
@@ -105,6 +106,7 @@ public final class RepairWait implements AutoCloseable {
                 new CompositeMeterRegistry());
         LOG.error("{}; asking the other members to grant its repair", need.finding());
         loop.repeat(this::ask, RepairContext.requestPause(setup.election));
+        loop.repeat(() -> links.search().tick(setup.scheduler.nanoTime()), SEARCH_TICK);
         loop.start();
     }
 

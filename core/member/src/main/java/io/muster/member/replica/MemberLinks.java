@@ -9,9 +9,11 @@ import io.muster.member.peer.FrameReceiver;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.PeerLinks;
 import io.muster.member.peer.PeerNetwork;
+import io.muster.member.peer.PeerSearch;
 import io.muster.member.peer.PeerSettings;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +42,11 @@ public final class MemberLinks implements Outbox {
 
     public void open(PeerNetwork network, PeerSettings settings, FrameReceiver receiver, MeterRegistry meters) {
         links = network.connect(settings, receiver, meters);
+    }
+
+    /// See [PeerLinks#search]. Call only once the links are open.
+    public PeerSearch search() {
+        return Objects.requireNonNull(links).search();
     }
 
     /// See [PeerLinks#follow].

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param forceNewCluster whether to continue alone with the existing data, without the other members
 /// @param clock the source of the leader's time stamps
 /// @param written what this process has written into the data directory; null when it has written nothing
+/// @param namesPeers whether the operator has named the member's peer URLs, so that it moves to them
 public record MemberSettings(
         Membership membership,
         DataSettings data,
@@ -18,7 +19,8 @@ public record MemberSettings(
         PeerPort peerPort,
         boolean forceNewCluster,
         InstantSource clock,
-        @Nullable WrittenState written) {
+        @Nullable WrittenState written,
+        boolean namesPeers) {
     /// The settings of a member that was not prepared by this process.
     public MemberSettings(
             Membership membership,
@@ -27,6 +29,11 @@ public record MemberSettings(
             PeerPort peerPort,
             boolean forceNewCluster,
             InstantSource clock) {
-        this(membership, data, raft, peerPort, forceNewCluster, clock, null);
+        this(membership, data, raft, peerPort, forceNewCluster, clock, null, false);
+    }
+
+    /// The same settings, for a member that moves to its configured peer URLs.
+    public MemberSettings withNamedPeers() {
+        return new MemberSettings(membership, data, raft, peerPort, forceNewCluster, clock, written, true);
     }
 }

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -26,10 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// packets cost time, and a connection breaks when nothing gets through for a while. What is sent on which
 /// connection, and which process counts as a member, is decided by the [PeerRoute]s of production.
 ///
-/// Faults name machines. A member's own machine has the member's ID.
+/// Faults name machines. A peer URL leads to the machine that took it last, until that takes another.
 public final class SimulatedNetwork {
     private static final long DIAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Timeline timeline;
@@ -73,12 +75,12 @@ public final class SimulatedNetwork {
     /// @param address the machine whose IP address it has; another one if they share it
     /// @param url the peer URL that leads to its machine
     public PeerNetwork of(SimulatedProcess process, long machine, long address, String url) {
-        listeners.put(url, machine);
+        place(machine, url);
         String source = "10.0.0." + address;
         return new PeerNetwork() {
             @Override
             public PeerLinks connect(PeerSettings settings, FrameReceiver receiver, MeterRegistry meters) {
-                Links links = new Links(process, machine, source, url, settings, receiver);
+                Links links = new Links(process, machine, source, settings, receiver);
                 running.put(machine, links);
                 links.follow(Set.of());
                 timeline.after(random.nextLong(DIAL_NANOS), links::dial);
@@ -90,6 +92,17 @@ public final class SimulatedNetwork {
                 return List.of(source);
             }
         };
+    }
+
+    /// Gives a machine a peer URL in place of its earlier one, also while no member runs there.
+    public void place(long machine, String url) {
+        listeners.values().remove(machine);
+        listeners.put(url, machine);
+    }
+
+    public OptionalLong machineAt(String url) {
+        Long machine = listeners.get(url);
+        return machine == null ? OptionalLong.empty() : OptionalLong.of(machine);
     }
 
     /// Blocks all connections that others open to a machine, including the present ones.
@@ -149,7 +162,9 @@ public final class SimulatedNetwork {
     /// Whether a member holds a connection whose packets a firewall drops.
     public boolean awaitsTimeout(long from, long to) {
         Links links = at(from);
-        return links != null && Boolean.TRUE.equals(firewallBetween(from, to)) && links.dialled.containsKey(to);
+        return links != null
+                && Boolean.TRUE.equals(firewallBetween(from, to))
+                && links.dialled.values().stream().anyMatch(each -> each.acceptor.links.machine == to);
     }
 
     private boolean supportsOneWay(long machine) {
@@ -158,7 +173,8 @@ public final class SimulatedNetwork {
                 && Feature.SINGLE_CONNECTION.isIn(links.settings.cluster().supportedVersion());
     }
 
-    private boolean mayDial(long from, long to) {
+    /// Whether the injected faults let one machine open a connection to another.
+    public boolean mayDial(long from, long to) {
         return passes(from, to) && passes(to, from) && firewallBetween(from, to) == null;
     }
 
@@ -185,9 +201,9 @@ public final class SimulatedNetwork {
         return !cut.contains(new Way(from, to));
     }
 
-    // A member that is being removed is no longer listed, but has told its URL.
-    private long machineAt(List<String> urls, long member) {
-        return urls.isEmpty() ? member : listeners.getOrDefault(urls.getFirst(), member);
+    private @Nullable Links at(String url) {
+        Long machine = listeners.get(url);
+        return machine == null ? null : at(machine);
     }
 
     private @Nullable Links at(long id) {
@@ -196,13 +212,13 @@ public final class SimulatedNetwork {
     }
 
     /// One process's ends of its connections.
-    private final class Links implements PeerLinks {
+    private final class Links implements PeerLinks, PeerSearch.Transport {
         private final SimulatedProcess process;
         private final long machine;
         private final String address;
-        private final String url;
         private final PeerSettings settings;
         private final RemovalNotices removal;
+        private final PeerSearch search;
         private final PeerRoute.Setup setup;
         private final Map<Long, PeerRoute> routes = new TreeMap<>();
         private final Map<Long, Connection> dialled = new TreeMap<>();
@@ -214,24 +230,20 @@ public final class SimulatedNetwork {
         // Of the frame that is being received. Its number is 0 if it may overtake others.
         private Links sender = this;
         private long number;
+        private int attempts;
         private boolean closed;
 
-        Links(
-                SimulatedProcess process,
-                long machine,
-                String address,
-                String url,
-                PeerSettings settings,
-                FrameReceiver receiver) {
+        Links(SimulatedProcess process, long machine, String address, PeerSettings settings, FrameReceiver receiver) {
             this.process = process;
             this.machine = machine;
             this.address = address;
-            this.url = url;
             this.settings = settings;
             this.removal = new RemovalNotices(settings.cluster(), settings.selfId());
+            this.search = new PeerSearch(settings, ++processes, this, Runnable::run);
             this.setup = new PeerRoute.Setup(
                     settings,
-                    ++processes,
+                    processes,
+                    search,
                     receiver,
                     this::deliver,
                     routes::size,
@@ -259,6 +271,7 @@ public final class SimulatedNetwork {
 
         private void leave(long id) {
             PeerRoute route = routes.remove(id);
+            search.forget(id);
             if (route != null && settings.cluster().isGone(id)) {
                 route.reportRemoval();
             }
@@ -287,6 +300,37 @@ public final class SimulatedNetwork {
         }
 
         @Override
+        public PeerSearch search() {
+            return search;
+        }
+
+        @Override
+        public Optional<AddressReport.Seen> counted(long member) {
+            return Optional.ofNullable(routes.get(member)).flatMap(PeerRoute::counted);
+        }
+
+        // An address without a machine drops packets.
+        @Override
+        public CompletableFuture<AddressReply> exchange(String url, AddressReport own) {
+            CompletableFuture<AddressReply> response = new CompletableFuture<>();
+            timeline.after(usualNanos, () -> {
+                Long target = listeners.get(url);
+                Links there = at(url);
+                if (hasEnded() || target == null || (target != machine && !mayDial(machine, target))) {
+                    timeline.after(CONNECT_NANOS, () -> response.complete(new AddressReply.Absent()));
+                } else if (there == null) {
+                    response.complete(new AddressReply.Absent());
+                } else if (there.process.isPaused()) {
+                    timeline.after(2 * CONNECT_NANOS, () -> response.complete(new AddressReply.Unclear("it hangs")));
+                } else {
+                    AddressReply reply = new AddressReply.Found(there.search.respond(own));
+                    timeline.after(usualNanos, () -> response.complete(reply));
+                }
+            });
+            return response;
+        }
+
+        @Override
         public boolean isOneWay(long member) {
             PeerRoute route = routes.get(member);
             return route != null && route.isOneWay();
@@ -307,9 +351,12 @@ public final class SimulatedNetwork {
         public CompletableFuture<Optional<String>> compareSides(MemberInfo member, String statement) {
             CompletableFuture<Optional<String>> response = new CompletableFuture<>();
             process.after(usualNanos, () -> {
-                long target = machineAt(member.peerUrls(), member.id());
-                Links there = at(target);
-                boolean open = mayDial(machine, target) || (isOneWay(member.id()) && mayDial(target, machine));
+                Links there = member.peerUrls().isEmpty()
+                        ? null
+                        : at(member.peerUrls().getFirst());
+                boolean open = there != null
+                        && (mayDial(machine, there.machine)
+                                || (isOneWay(member.id()) && mayDial(there.machine, machine)));
                 Optional<String> theirs = there != null && open && !there.process.isPaused()
                         ? there.settings.cluster().compareSides(statement)
                         : Optional.empty();
@@ -332,6 +379,7 @@ public final class SimulatedNetwork {
                 return;
             }
             if (!process.isPaused()) {
+                attempts++;
                 calls.removeIf(call -> !call.keepCall());
                 dialled.values().removeIf(connection -> !connection.keepDialled());
                 for (long id : List.copyOf(routes.keySet())) {
@@ -345,23 +393,28 @@ public final class SimulatedNetwork {
         }
 
         private void dial(long to) {
-            long target = machineAt(settings.cluster().peerUrls(to), to);
-            Links there = at(target);
+            List<String> urls = routeTo(to).urlsToDial();
+            String url = urls.isEmpty() ? "" : urls.get(attempts % urls.size());
+            Links there = at(url);
             if (there == null
                     || there.settings.selfId() != to
-                    || !mayDial(machine, target)
+                    || !mayDial(machine, there.machine)
                     || there.process.isPaused()) {
                 return;
             }
             if (there.settings.cluster().isGone(settings.selfId())) {
-                displaced.add(to);
-                removal.received(to, Hello.GONE);
+                List<String> listed = settings.cluster().peerUrls(to);
+                if (listed.isEmpty() || listed.contains(url)) {
+                    displaced.add(to);
+                    removal.received(to, Hello.GONE);
+                }
                 return;
             }
             displaced.remove(to);
             removal.received(to, Hello.WELCOME);
             there.told.add(settings.selfId());
-            Connection connection = new Connection(this, there);
+            there.search.told(settings.selfId(), search.ownUrls());
+            Connection connection = new Connection(this, there, url);
             dialled.put(to, connection);
             there.calls.add(connection);
         }
@@ -383,15 +436,17 @@ public final class SimulatedNetwork {
     private final class Connection {
         private final End dialer;
         private final End acceptor;
+        private final List<String> claimed;
         private long openNanos = timeline.nanos();
         private long heardNanos = timeline.nanos();
 
-        Connection(Links near, Links far) {
+        Connection(Links near, Links far, String url) {
+            claimed = near.search.claimedUrls();
             dialer = new End(this, near, far);
             acceptor = new End(this, far, near);
             acceptor.connection = far.routeTo(near.settings.selfId()).called(acceptor, far.address);
             PeerRoute route = near.routeTo(far.settings.selfId());
-            PeerConnection opened = route.toDial(dialer, far.url, near.address, true);
+            PeerConnection opened = route.toDial(dialer, url, near.address, true);
             dialer.connection = opened;
             opened.announced(far.settings.cluster().supportedVersion());
             route.dialled(opened);
@@ -410,7 +465,10 @@ public final class SimulatedNetwork {
             if (deaf) {
                 dialer.sent.clear();
             }
-            return dialer.keep(deaf);
+            PeerConnection open = dialer.connection;
+            boolean outdated =
+                    open != null && !open.isIntroduced() && !claimed.containsAll(dialer.links.search.claimedUrls());
+            return dialer.keep(deaf || outdated);
         }
 
         /// Returns false when the acceptor finds it broken.

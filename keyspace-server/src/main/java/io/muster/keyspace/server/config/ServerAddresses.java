@@ -6,6 +6,7 @@ import io.muster.http.server.HttpServerSetup.Traffic;
 import io.muster.http.server.ServerUrl;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The addresses at which a server listens, and those that it advertises. They come from URLs or from the
@@ -31,12 +32,22 @@ public record ServerAddresses(
         List<ServerUrl> advertiseClients,
         List<ServerUrl> listenMetrics) {
     private static final String ETCD3_PEER_URL = "http://localhost:2380";
+    private static final Pattern NO_MACHINE =
+            Pattern.compile("https?://(localhost:(2380|7001)|(0\\.0\\.0\\.0|\\[::]):\\d+)");
     private static final int V04_CLIENT_PORT = 4001;
     private static final int V04_PEER_PORT = 7001;
 
     /// The addresses that are served with the certificate for clients.
     public List<ServerUrl> listenOutside() {
         return Stream.concat(listenClients.stream(), listenMetrics.stream()).toList();
+    }
+
+    /// Whether a member may move to `advertisePeers`. Configuration templates often spell out the default, and
+    /// a wildcard address names no machine.
+    public boolean namesOwnPeerUrls() {
+        return namesPeers
+                && advertisePeers.stream()
+                        .noneMatch(url -> NO_MACHINE.matcher(url.toString()).matches());
     }
 
     /// What one of `listenClients` serves.

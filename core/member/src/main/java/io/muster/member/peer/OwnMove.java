@@ -1,0 +1,226 @@
+package io.muster.member.peer;
+
+import io.muster.member.peer.AddressReport.Stage;
+import io.muster.member.peer.AddressStatus.Obstacle;
+import io.muster.member.peer.AddressSurvey.Rival;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// This member's way to its configured peer URLs, from one [AddressSurvey] to the next. Its [PeerSearch]
+/// guards it.
+final class OwnMove {
+    private static final Logger LOG = LoggerFactory.getLogger(OwnMove.class);
+
+    private final PeerSettings settings;
+    private final Residence residence;
+    private final Executor disk;
+    private final String id;
+    private @Nullable AddressSurvey last;
+    private boolean cleared;
+    private boolean unrivalled;
+    private @Nullable Long countedSince;
+    private @Nullable Obstacle obstacle;
+
+    OwnMove(PeerSettings settings, Executor disk) {
+        this.settings = settings;
+        this.residence = settings.residence();
+        this.disk = disk;
+        this.id = Long.toHexString(settings.selfId());
+    }
+
+    Stage stage() {
+        AddressRecord record = residence.addresses();
+        if (!residence.followsFlags() || !record.isMoving(settings.cluster().appliedIndex())) {
+            return Stage.SETTLED;
+        }
+        if (record.phase() == AddressRecord.Phase.COPY) {
+            return Stage.COPY;
+        }
+        return cleared ? Stage.MOVING : Stage.CHECKING;
+    }
+
+    /// See [AddressReport#urls].
+    List<String> urls() {
+        return stage() == Stage.SETTLED ? listed() : configured();
+    }
+
+    AddressStatus status(boolean lacksPeers) {
+        Stage stage = stage();
+        boolean moved = stage != Stage.SETTLED;
+        Optional<Obstacle> found = stage == Stage.COPY ? Optional.of(copy()) : Optional.ofNullable(obstacle);
+        boolean genuine = moved ? stage != Stage.COPY && unrivalled : found.isEmpty();
+        return new AddressStatus(genuine ? urls() : List.of(), moved, lacksPeers, found);
+    }
+
+    /// Whether the configured URLs may replace these in the log.
+    boolean mayReplace(List<String> stored) {
+        AddressSurvey survey = last;
+        // Another listing is the operator's.
+        boolean own = stored.stream()
+                .anyMatch(url -> MovingUrls.isPlaceholder(url)
+                        || residence.addresses().used().contains(url));
+        return survey != null && own && stage() == Stage.MOVING && survey.confirmsOwnUrl() && !keepsListing(survey);
+    }
+
+    void settle() {
+        save(residence.addresses().settledAt(settings.cluster().appliedIndex()));
+        forget();
+    }
+
+    /// Call when the search has nothing to look for.
+    void forget() {
+        last = null;
+        cleared = false;
+        unrivalled = false;
+        countedSince = null;
+        obstacle = null;
+    }
+
+    void judge(AddressSurvey survey, long now) {
+        last = survey;
+        Stage stage = stage();
+        Rival rival = survey.rival().orElse(null);
+        boolean certain = isCertain(rival, now);
+        if (stage == Stage.SETTLED) {
+            obstacle = rival != null && (certain || rival instanceof Rival.Listed) ? describe(rival) : null;
+        } else if (stage != Stage.COPY && rival != null && certain) {
+            LOG.error(
+                    "{}; this data directory is a copy, and takes no part in the cluster",
+                    describe(rival).problem());
+            save(residence.addresses().asCopy());
+        } else if (stage != Stage.COPY) {
+            advance(survey, rival);
+        }
+    }
+
+    // A process that has ended counts only until its connections time out.
+    private boolean isCertain(@Nullable Rival rival, long now) {
+        if (!(rival instanceof Rival.Counted)) {
+            countedSince = null;
+            return rival instanceof Rival.Running;
+        }
+        long since = countedSince == null ? now : countedSince;
+        countedSince = since;
+        return now - since > settings.patience().multipliedBy(4).toNanos();
+    }
+
+    private void advance(AddressSurvey survey, @Nullable Rival rival) {
+        if (keepsListing(survey)) {
+            save(residence.addresses().settledAt(0));
+            forget();
+            return;
+        }
+        // A newcomer must not unseat a process that may already have voted.
+        if (rival != null && (!cleared || rival instanceof Rival.Listed)) {
+            stop(describe(rival));
+        } else if (survey.dropsTls()) {
+            stop(new Obstacle(
+                    true,
+                    "the member does not move from " + text(listed()) + " to " + text(configured())
+                            + ", which has no TLS",
+                    "use https in --initial-advertise-peer-urls, or run " + update()));
+        } else {
+            unrivalled = true;
+            boolean met =
+                    !survey.peers().isEmpty() || settings.cluster().members().size() == 1;
+            if (met && !cleared) {
+                LOG.info("no other process runs as this member; moving from {} to {}", listed(), configured());
+                cleared = true;
+            }
+            obstacle = !met ? alone(survey) : survey.confirmsOwnUrl() ? null : unreached();
+        }
+    }
+
+    // Without a record, a listed URL that still works is taken for the operator's choice.
+    private boolean keepsListing(AddressSurvey survey) {
+        return residence.addresses().phase() == AddressRecord.Phase.DIFFERENT
+                && !Set.copyOf(listed()).equals(Set.copyOf(configured()))
+                && survey.isReachedAt(listed());
+    }
+
+    private void stop(Obstacle found) {
+        cleared = false;
+        unrivalled = false;
+        obstacle = found;
+    }
+
+    private Obstacle describe(Rival rival) {
+        String stopOne = "stop the copy, and empty its data directory";
+        return switch (rival) {
+            case Rival.Running(String url) ->
+                new Obstacle(true, "another process runs as this member at " + url, stopOne);
+            case Rival.Counted(long witness) ->
+                new Obstacle(
+                        stage() == Stage.SETTLED,
+                        "member " + Long.toHexString(witness)
+                                + " is connected to another process with this member's ID",
+                        stopOne);
+            case Rival.Listed(List<String> urls) ->
+                new Obstacle(
+                        true,
+                        "the cluster lists this member at " + text(urls) + ", where its data directory has never run",
+                        "if a copy has taken over there, stop this process and empty its data directory. Otherwise set"
+                                + " --initial-advertise-peer-urls to that URL, or run " + update());
+            case Rival.Waiting(String url) ->
+                new Obstacle(false, "another process with this member's ID is at " + url, "stop one of them");
+            case Rival.Possible(String url, String reason) ->
+                new Obstacle(
+                        false,
+                        "the member does not move to " + text(configured()) + ", because it may still run at " + url
+                                + ": " + reason,
+                        "if it does, stop one of the two. Otherwise run " + update());
+        };
+    }
+
+    private Obstacle copy() {
+        return new Obstacle(
+                true,
+                "this data directory is an outdated copy: its member has run elsewhere, and is listed at "
+                        + text(listed()),
+                "stop this process, empty its data directory, and start it with --join");
+    }
+
+    private Obstacle alone(AddressSurvey survey) {
+        return new Obstacle(
+                false,
+                "the member has moved to " + text(configured()) + ", and finds no other member"
+                        + (survey.doubts().isEmpty() ? "" : " (" + String.join("; ", survey.doubts()) + ")"),
+                "start them. If they have moved too, name their peer URLs in --initial-cluster, or run etcdctl readdress");
+    }
+
+    private Obstacle unreached() {
+        return new Obstacle(
+                false,
+                "no other member reaches this one at its new peer URL " + text(configured())
+                        + ", so it stays listed at " + text(listed()),
+                "check --initial-advertise-peer-urls, --listen-peer-urls, the firewall and the names in its peer"
+                        + " certificate, or run " + update());
+    }
+
+    private String update() {
+        return "ETCDCTL_API=2 etcdctl member update " + id + " " + text(urls())
+                + " (without a quorum: etcdctl readdress)";
+    }
+
+    private void save(AddressRecord next) {
+        residence.setAddresses(next);
+        disk.execute(residence::save);
+    }
+
+    private List<String> configured() {
+        return residence.addresses().configured();
+    }
+
+    private List<String> listed() {
+        return settings.cluster().peerUrls(settings.selfId());
+    }
+
+    private static String text(List<String> urls) {
+        return String.join(",", urls);
+    }
+}
