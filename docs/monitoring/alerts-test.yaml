@@ -197,3 +197,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="BackupBehind",instance="a"}', value: 1}
           - {labels: '{alertname="BackupFailing",instance="a"}', value: 1}
+
+  - name: a lost token on a, a dead job on b, and an open port and a short failure on c
+    interval: 1m
+    input_series:
+      - {series: 'muster_condition{job="muster",instance="a",check="discovery-token"}', values: 1x20}
+      - {series: 'muster_condition{job="muster",instance="b",check="thread"}', values: 0x9 2x10}
+      - {series: 'muster_condition{job="muster",instance="c",check="auth-v2"}', values: 1x20}
+      - {series: 'muster_condition{job="muster",instance="c",check="compaction"}', values: 0x5 1x8 0x5}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 14m
+        exp_samples:
+          - {labels: '{alertname="ConditionPersists",instance="a"}', value: 1}
+          - {labels: '{alertname="ConditionIsError",instance="b"}', value: 1}

@@ -129,3 +129,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps failing to write or clean up its backup"
           action: "Run etcdctl doctor, which names the target's error."
+      - alert: ConditionIsError
+        expr: muster_condition == 2
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reports the error {{ $labels.check }}"
+          action: "Run etcdctl doctor with this server among the endpoints, and follow its remedy."
+      # Open ports may be intended, and the backup has its own alerts.
+      - alert: ConditionPersists
+        expr: muster_condition{check!~"auth-(v2|v3|peer|proxy)|backup-(age|target)"} == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has reported the warning {{ $labels.check }} for 10 minutes"
+          action: "Run etcdctl doctor with this server among the endpoints, and follow its remedy."

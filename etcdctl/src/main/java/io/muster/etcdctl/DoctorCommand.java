@@ -207,12 +207,27 @@ final class DoctorCommand {
         if (!visit.responded()) {
             return new StoppedMemberCheck(Path.of(MemberRefusal.FILE)).of(Endpoint.parseAnyForm(visit.url())).stream();
         }
-        List<String> checks =
-                List.of(proxyHeader(visit.url(), Exposure.PROXY_HEADER).split(",", -1));
-        return Stream.of(Exposure.values())
-                .map(Exposure::warning)
-                .filter(warning -> checks.contains(warning.check()))
-                .map(warning -> warning.at("proxy " + visit.url()));
+        return ofProxy(visit.url()).map(condition -> condition.at("proxy " + visit.url()));
+    }
+
+    private Stream<Problem> ofProxy(String url) {
+        Diagnosis own = ask(url, Diagnosis.PROXY_PATH).diagnosis();
+        if (own != null) {
+            return own.findings().stream();
+        }
+        if (proxyHeader(url, Diagnosis.PROXY_HEADER).isEmpty()) {
+            return Stream.empty();
+        }
+        // Releases up to 0.3.0 name only their exposures.
+        List<String> checks = List.of(proxyHeader(url, Exposure.PROXY_HEADER).split(",", -1));
+        return Stream.concat(
+                Stream.of(Exposure.values()).map(Exposure::warning).filter(warning -> checks.contains(warning.check())),
+                Stream.of(new Problem(
+                        false,
+                        "incomplete",
+                        "",
+                        "the proxy has not reported the state of its background jobs",
+                        "if it runs an earlier release, upgrade it")));
     }
 
     /// Empty unless the endpoint is a proxy.
@@ -329,7 +344,7 @@ final class DoctorCommand {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             return threads
                     .invokeAll(urls.stream()
-                            .<Callable<Visit>>map(url -> () -> ask(url))
+                            .<Callable<Visit>>map(url -> () -> ask(url, Diagnosis.PATH))
                             .toList())
                     .stream()
                     .map(Future::resultNow)
@@ -337,9 +352,9 @@ final class DoctorCommand {
         }
     }
 
-    private Visit ask(String url) {
+    private Visit ask(String url, String path) {
         try {
-            HttpResponse response = cluster.askOne(Endpoint.parseAnyForm(url), HttpRequest.get(Diagnosis.PATH));
+            HttpResponse response = cluster.askOne(Endpoint.parseAnyForm(url), HttpRequest.get(path));
             return response.status() == 200
                     ? new Visit(url, Diagnosis.read(response.body()), "", true)
                     : new Visit(

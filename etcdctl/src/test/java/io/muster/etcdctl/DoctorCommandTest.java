@@ -149,9 +149,23 @@ class DoctorCommandTest {
     }
 
     @Test
-    void anOpenProxyIsOnlyAWarning() throws IOException {
+    void reportsTheConditionsOfAProxy() throws IOException {
+        var dead = new Problem(true, "revocations", "", "a job has died", "restart it");
+        String url = asProxy(member(unchecked(List.of())), "configured", dead);
+
+        assertEquals(
+                new CommandLine(
+                        5,
+                        "error: a job has died (proxy " + url + ")\n  remedy: restart it\nerrors: 1, warnings: 0\n",
+                        ""),
+                doctor(url));
+    }
+
+    @Test
+    void anOpenProxyOfRelease030IsOnlyAWarning() throws IOException {
         String url = member(unchecked(List.of()));
         servers.getLast().createContext("/v2/config/local/proxy", exchange -> {
+            exchange.getResponseHeaders().add(Diagnosis.PROXY_HEADER, "configured");
             exchange.getResponseHeaders().add(Exposure.PROXY_HEADER, "auth-proxy,unknown");
             exchange.sendResponseHeaders(200, -1);
             exchange.close();
@@ -160,7 +174,9 @@ class DoctorCommandTest {
         CommandLine result = doctor(url);
 
         assertEquals(0, result.exitCode());
-        assertTrue(result.out().matches("(?s).*fleet unit as root.*cluster secret.*warnings: 1\n"), result.out());
+        assertTrue(
+                result.out().matches("(?s).*fleet unit as root.*cluster secret.*earlier release.*warnings: 2\n"),
+                result.out());
     }
 
     @Test
@@ -175,7 +191,13 @@ class DoctorCommandTest {
         assertEquals(Optional.empty(), check.of(Endpoint.parse("203.0.113.77:1")));
     }
 
-    private String asProxy(String url, String kind) {
+    private String asProxy(String url, String kind, Problem... conditions) {
+        servers.getLast().createContext(Diagnosis.PROXY_PATH, exchange -> {
+            byte[] body = Diagnosis.ofProxy(List.of(conditions)).toJson();
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
         servers.getLast().createContext("/v2/config/local/proxy", exchange -> {
             exchange.getResponseHeaders().add(Diagnosis.PROXY_HEADER, kind);
             exchange.sendResponseHeaders(200, -1);

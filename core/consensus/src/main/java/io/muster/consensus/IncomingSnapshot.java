@@ -31,7 +31,7 @@ final class IncomingSnapshot {
     private @Nullable SnapshotDraft draft;
     private @Nullable CheckpointSink checkpoint;
     private int next;
-    private boolean lacksSpace;
+    private volatile boolean lacksSpace;
 
     sealed interface Progress {}
 
@@ -179,6 +179,18 @@ final class IncomingSnapshot {
 
     private static boolean matches(SnapshotDraft file, SnapshotPart.Manifest manifest) {
         return file.length() == manifest.length() && file.checksum() == manifest.checksum();
+    }
+
+    /// Whether the last snapshot that was offered did not fit. May be called from any thread.
+    boolean lacksSpace() {
+        return lacksSpace;
+    }
+
+    /// Call when the member has applied an entry, and so waits for no snapshot. May be called from any thread.
+    void forgetShortage() {
+        if (lacksSpace) {
+            lacksSpace = false;
+        }
     }
 
     private boolean hasSpace(long bytes) throws IOException {

@@ -414,6 +414,11 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     @Override
+    public Optional<String> snapshotObstacle() {
+        return transfer.obstacle();
+    }
+
+    @Override
     public void repeat(Runnable task, Duration pause) {
         thread.loop().repeat(task, pause);
     }

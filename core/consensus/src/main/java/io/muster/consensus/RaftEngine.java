@@ -6,6 +6,7 @@ import io.muster.storage.LogRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
@@ -165,6 +166,9 @@ public interface RaftEngine extends AutoCloseable {
 
     /// Retries to save a snapshot for which there was no space.
     void retrySnapshot();
+
+    /// Why snapshots cannot be saved or received, if they cannot. For the engine's thread.
+    Optional<String> snapshotObstacle();
 
     /// Ends the process, or only the member in tests. Later effects of the fault, on any thread, would only
     /// hide its cause.

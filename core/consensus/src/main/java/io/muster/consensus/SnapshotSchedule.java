@@ -74,7 +74,11 @@ final class SnapshotSchedule {
 
     /// Whether [#renew] can be expected to produce a snapshot.
     boolean canRenew() {
-        return !saver.lacksSpace() && damagedInARow < 2;
+        return !saver.lacksSpace() && !keepsFindingDamage();
+    }
+
+    boolean keepsFindingDamage() {
+        return damagedInARow >= 2;
     }
 
     /// Saves the whole state before a snapshot is due, unless one is being saved.

@@ -11,6 +11,7 @@ import io.muster.common.os.Reason;
 import io.muster.host.loop.Scheduler;
 import io.muster.storage.Storage;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -129,6 +130,7 @@ final class StateTransfer implements AutoCloseable {
     /// Call for each applied entry, before the engine continues.
     void applied(long index) {
         schedule.applied(index);
+        incoming.forgetShortage();
         trimmer.applied(index);
     }
 
@@ -148,6 +150,18 @@ final class StateTransfer implements AutoCloseable {
         if (!receiver.isInstalling()) {
             schedule.shrink();
         }
+    }
+
+    Optional<String> obstacle() {
+        if (saver.lacksSpace()) {
+            return Optional.of("a snapshot waits for free space, so the log keeps growing");
+        }
+        if (incoming.lacksSpace()) {
+            return Optional.of("the leader's snapshot waits for free space, so this member cannot catch up");
+        }
+        return schedule.keepsFindingDamage()
+                ? Optional.of("the disk has damaged several snapshots in a row")
+                : Optional.empty();
     }
 
     void retrySnapshot() {

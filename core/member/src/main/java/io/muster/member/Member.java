@@ -5,6 +5,7 @@ import io.muster.consensus.AppendStats;
 import io.muster.consensus.RaftEngine;
 import io.muster.consensus.RaftProgress;
 import io.muster.consensus.RaftStatus;
+import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Key;
@@ -371,6 +372,11 @@ public final class Member implements MemberView, AutoCloseable {
     @Override
     public Optional<Healing> healing() {
         return healing;
+    }
+
+    /// The machine's scheduler, with the end of any event loop reported to [#conditions].
+    public Scheduler scheduler() {
+        return parts.scheduler;
     }
 
     /// States that healing is configured. Call it before [#report].

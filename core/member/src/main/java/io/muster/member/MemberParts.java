@@ -62,6 +62,7 @@ import org.slf4j.LoggerFactory;
 final class MemberParts {
     private static final Logger LOG = LoggerFactory.getLogger(Member.class);
     private static final Duration TICK = Duration.ofMillis(50);
+    private static final int TICKS_PER_SECOND = 20;
 
     final Membership membership;
     final ConditionList conditions;
@@ -69,7 +70,7 @@ final class MemberParts {
     final Storage storage;
     final Store store;
     final MemberLinks links;
-    private final Scheduler scheduler;
+    final Scheduler scheduler;
     final AppendMeter appends;
     final ReplicatedKeyspace keyspace;
     final ReplicatedState state;
@@ -95,12 +96,14 @@ final class MemberParts {
     final RepairTasks repairs;
     final OwnPrecedence precedence;
     final SplitWatch splits;
+    private final OverdueWork overdue;
+    private long ticks;
     volatile @Nullable Supplier<Vitals> vitals;
 
     /// Connects the parts. Nothing runs or listens before [#start].
     MemberParts(MemberSettings settings, Storage storage, DamageWatch damage, Machine machine, MeterRegistry meters) {
-        this.scheduler = machine.scheduler();
-        this.conditions = new ConditionList(scheduler::nanoTime);
+        this.conditions = new ConditionList(machine.scheduler()::nanoTime);
+        this.scheduler = new SupervisedScheduler(machine.scheduler(), conditions);
         this.appends = new AppendMeter(scheduler::nanoTime);
         this.membership = settings.membership();
         this.settings = settings.raft();
@@ -128,6 +131,7 @@ final class MemberParts {
                 this::establishedGroup,
                 links,
                 scheduler,
+                conditions.add(BackgroundJob.DISK_WATCH),
                 this::afterLookAtSpace);
         this.heap = new MemoryWatch(
                 new Heap.Announced(machine.heap(), engine.pauses()::run),
@@ -221,9 +225,33 @@ final class MemberParts {
                 v3,
                 this.settings.checks().scanPause(),
                 histories::isListedAsStarted,
+                conditions.add(BackgroundJob.FILE_SCAN),
                 meters);
         links.discount(repairs.grants::isWaiting);
         this.figures = new PeerFigures(settings.peerPort().calling());
+        this.overdue = watchJobs();
+    }
+
+    private OverdueWork watchJobs() {
+        OverdueWork work = new OverdueWork(conditions, engine);
+        String checkDisk =
+                "free space on the disk of the data directory, and check its permissions and the kernel's log";
+        work.watch(BackgroundJob.SNAPSHOT, engine::snapshotObstacle, checkDisk);
+        work.watch(BackgroundJob.DATA_FILES, storage::unsavedFile, checkDisk);
+        work.watchProposals(
+                BackgroundJob.PUBLICATION,
+                () -> engine.counts() && publisher.isPending(),
+                "the member's name and client URLs are not in the member list");
+        work.watchProposals(
+                BackgroundJob.CLUSTER_VERSION,
+                () -> leads() && versions.isPending(),
+                "all members support a higher cluster version, but it is not raised");
+        work.watchProposals(
+                BackgroundJob.MEMBERSHIP,
+                () -> leads() && members.isChangingVoters(),
+                "a join, promotion or removal has been unfinished for ten minutes");
+        work.watchProposals(BackgroundJob.KEY_EXPIRY, expiry::isOverdue, "v2 keys outlive their TTL");
+        return work;
     }
 
     /// Opens the v3 store and the peer port, applies the committed log, and starts the periodic tasks. A failure
@@ -415,5 +443,11 @@ final class MemberParts {
         checks.tick();
         engine.handOverIfSlow(this::mayLead);
         repairs.tick();
+        if (++ticks % TICKS_PER_SECOND == 0) {
+            if (storage.unsavedFile().isPresent()) {
+                engine.watchdog().excuse(storage::retrySaves);
+            }
+            overdue.look();
+        }
     }
 }

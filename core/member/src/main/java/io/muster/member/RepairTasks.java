@@ -3,6 +3,7 @@ package io.muster.member;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.consensus.FrameKind;
 import io.muster.host.process.ProcessMeters;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.member.apply.V3Replica;
 import io.muster.member.cluster.FirstStartVerdict;
 import io.muster.member.repair.FileScan;
@@ -35,6 +36,7 @@ final class RepairTasks {
             V3Replica v3,
             Duration scanPause,
             LongPredicate started,
+            JobStatus scans,
             MeterRegistry meters) {
         this.firstStart = new FirstStart(
                 context,
@@ -50,6 +52,7 @@ final class RepairTasks {
                         context.damage(),
                         context.engine()::renewSnapshot,
                         scanPause,
+                        scans,
                         context.scheduler()),
                 context.engine()::halt);
         ProcessMeters.gauge(

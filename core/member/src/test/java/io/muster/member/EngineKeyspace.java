@@ -5,6 +5,8 @@ import io.muster.consensus.RaftEngine;
 import io.muster.consensus.Replica;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Keyspace;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.store.Store;
 import io.muster.member.health.DiskSpaceWatch;
 import io.muster.member.health.Heap;
@@ -47,7 +49,15 @@ public final class EngineKeyspace implements AutoCloseable {
 
     /// Has commands and reads served by that engine, which has space and memory for all of them.
     public void servedBy(RaftEngine engine, Storage storage) {
-        DiskSpaceWatch space = new DiskSpaceWatch(1, storage, 0, engine::group, outbox, Scheduler.SYSTEM, () -> {});
+        DiskSpaceWatch space = new DiskSpaceWatch(
+                1,
+                storage,
+                0,
+                engine::group,
+                outbox,
+                Scheduler.SYSTEM,
+                new ConditionList(System::nanoTime).add(BackgroundJob.DISK_WATCH),
+                () -> {});
         var memory = new MemoryQuorum(
                 new MemoryQuorum.Setup(1, store, () -> false, engine, outbox, Duration.ofSeconds(1), Scheduler.SYSTEM),
                 new MemoryWatch(Heap.ofProcess(), () -> 0, Scheduler.SYSTEM, () -> {}));

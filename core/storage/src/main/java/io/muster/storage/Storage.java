@@ -15,6 +15,8 @@ import org.slf4j.LoggerFactory;
 public final class Storage implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Storage.class);
     private static final long SPARE_BYTES = 1 << 20;
+    private static final String MEMBERS = "the members";
+    private static final String VERSION = "the cluster version";
 
     private final MemberFiles files;
     private final WriteAheadLog log;
@@ -22,6 +24,9 @@ public final class Storage implements AutoCloseable {
     private volatile Recovered recovered;
     private final Retention retention;
     private final FreeSpace freeSpace;
+    private final UnsavedFiles unsaved = new UnsavedFiles();
+    private volatile List<MemberInfo> remembered = List.of();
+    private volatile int requiredVersion;
     private final List<Pin> pins = new CopyOnWriteArrayList<>();
 
     // The part of a snapshot that was written before the disk was full. The state may have doubled since the last one.
@@ -131,8 +136,9 @@ public final class Storage implements AutoCloseable {
 
     /// Saves the present members. Only the next start reads them.
     public void remember(List<MemberInfo> members) {
+        remembered = members;
         try {
-            files.remember(members);
+            unsaved.save(MEMBERS, () -> files.remember(members));
         } catch (IOException e) {
             LOG.warn("cannot save the members in the data directory: {}", Reason.of(e));
         }
@@ -141,11 +147,31 @@ public final class Storage implements AutoCloseable {
     /// Prevents later starts of builds that do not support this cluster version. After a failure, such a build
     /// still stops at the first entry or snapshot that it cannot read.
     public void requireVersion(int clusterVersion) {
+        requiredVersion = clusterVersion;
         try {
-            files.requireVersion(clusterVersion);
+            unsaved.save(VERSION, () -> files.requireVersion(clusterVersion));
         } catch (IOException e) {
             LOG.warn("cannot save the cluster version in the data directory: {}", Reason.of(e));
         }
+    }
+
+    /// Repeats a failed [#remember] or [#requireVersion], on their thread. The callers of the other saves retry.
+    public void retrySaves() {
+        try {
+            if (unsaved.contains(MEMBERS)) {
+                unsaved.save(MEMBERS, () -> files.remember(remembered));
+            }
+            if (unsaved.contains(VERSION)) {
+                unsaved.save(VERSION, () -> files.requireVersion(requiredVersion));
+            }
+        } catch (IOException e) {
+            LOG.debug("still cannot save in the data directory: {}", Reason.of(e));
+        }
+    }
+
+    /// Why one of the small files is out of date, if one is.
+    public Optional<String> unsavedFile() {
+        return unsaved.problem();
     }
 
     /// The saved history; empty when none was saved.
@@ -154,7 +180,7 @@ public final class Storage implements AutoCloseable {
     }
 
     public void saveHistory(History history) throws IOException {
-        files.saveHistory(history);
+        unsaved.save("the history", () -> files.saveHistory(history));
     }
 
     /// Prevents every later start from this data.
@@ -353,7 +379,7 @@ public final class Storage implements AutoCloseable {
     }
 
     public void savePrecedence(Precedence precedence) throws IOException {
-        files.savePrecedence(precedence);
+        unsaved.save("the precedence", () -> files.savePrecedence(precedence));
     }
 
     public PeerVersions peerVersions() {
@@ -361,7 +387,7 @@ public final class Storage implements AutoCloseable {
     }
 
     public void savePeerVersions(PeerVersions versions) throws IOException {
-        files.savePeerVersions(versions);
+        unsaved.save("the versions of the peers", () -> files.savePeerVersions(versions));
     }
 
     public ResidenceFile residence() {

@@ -8,6 +8,7 @@ import io.muster.host.process.SystemdNotice;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
 
 /// Keeps the status text of the server's systemd unit current. `node-agent status` reads it there, and so needs no
@@ -49,13 +50,17 @@ final class ConditionReporter {
         Deadline grace = Deadline.in(GRACE);
         try {
             while (true) {
-                ServiceCondition condition = conditionOf(server);
+                List<Problem> conditions = server.warnings();
+                ServiceCondition condition = withErrors(conditionOf(server), conditions);
                 if (condition.level() != Level.FAILED) {
                     grace = Deadline.in(GRACE);
                 } else if (!grace.hasPassed()) {
                     condition = new ServiceCondition(Level.WAITING, condition.text());
                 }
-                List<String> warnings = warningsOf(server);
+                List<String> warnings = conditions.stream()
+                        .map(Problem::line)
+                        .filter(Predicate.not(condition.text()::equals))
+                        .toList();
                 String content = condition.line() + warnings;
                 if (!content.equals(last) || renewal.hasPassed()) {
                     last = content;
@@ -76,12 +81,13 @@ final class ConditionReporter {
                 ServerReport.uptime().plus(server instanceof KeyspaceServer ? VALIDITY : PROXY_VALIDITY));
     }
 
-    private static List<String> warningsOf(RunningServer server) {
-        try {
-            return server.warnings().stream().map(Problem::line).toList();
-        } catch (RuntimeException e) {
-            return List.of("the server cannot check its setup: " + e);
-        }
+    /// A server that otherwise works has failed if one of its conditions is an error.
+    static ServiceCondition withErrors(ServiceCondition own, List<Problem> conditions) {
+        return conditions.stream()
+                .filter(found -> found.error() && (own.level() == Level.OK || own.level() == Level.NOTE))
+                .findFirst()
+                .map(error -> new ServiceCondition(Level.FAILED, error.line()))
+                .orElse(own);
     }
 
     private static ServiceCondition conditionOf(RunningServer server) throws InterruptedException {

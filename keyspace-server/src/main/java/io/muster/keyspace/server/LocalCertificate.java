@@ -11,6 +11,9 @@ import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.TlsIdentity;
 import io.muster.common.tls.UnusableTls;
 import io.muster.http.server.ServerUrl;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.ConditionList;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import java.io.IOException;
@@ -31,6 +34,7 @@ final class LocalCertificate {
     private final SecretSettings secret;
     private final LocalTls local;
     private final String endpoint;
+    private final JobStatus status;
 
     private long generation;
     private SecretTls source;
@@ -38,7 +42,8 @@ final class LocalCertificate {
     private String failure = "";
     private volatile @Nullable X509Certificate current;
 
-    LocalCertificate(SecretSettings secret, Path directory, String endpoint) {
+    LocalCertificate(SecretSettings secret, Path directory, String endpoint, JobStatus status) {
+        this.status = status;
         this.secret = secret;
         this.local = new LocalTls(directory);
         this.endpoint = endpoint;
@@ -46,7 +51,7 @@ final class LocalCertificate {
     }
 
     /// Empty if the server has no directory for the files, or listens only on Unix sockets.
-    static Optional<LocalCertificate> of(ServerConfig config, SecretConfig secret) {
+    static Optional<LocalCertificate> of(ServerConfig config, SecretConfig secret, ConditionList conditions) {
         Optional<Path> directory = Optional.ofNullable(secret.localTlsDir())
                 .or(() -> Optional.of(Path.of(LocalTls.DEFAULT_DIRECTORY)).filter(LocalCertificate::isOwn));
         return directory.flatMap(path -> config.addresses().listenClients().stream()
@@ -56,7 +61,8 @@ final class LocalCertificate {
                         : url)
                 .min(Comparator.comparing((ServerUrl url) -> !url.text().startsWith("https:"))
                         .thenComparing(url -> !url.isLoopback()))
-                .map(url -> new LocalCertificate(secret.settings(), path, url.text())));
+                .map(url -> new LocalCertificate(
+                        secret.settings(), path, url.text(), conditions.add(BackgroundJob.LOCAL_CERTIFICATE))));
     }
 
     /// Writes the files if they are due. A failure is logged, and the next call tries again.
@@ -78,7 +84,11 @@ final class LocalCertificate {
                 failure = "";
                 LOG.info("wrote a client certificate for local programs to {}", local.directory());
             }
+            status.succeeded();
         } catch (IOException | UnusableTls e) {
+            status.failed(
+                    "cannot write the certificate for local programs to " + local.directory(),
+                    "check --local-tls-dir, its permissions and its disk; the server's log names the cause");
             // The message names another temporary file each time.
             if (!failure.equals(e.getClass().getName())) {
                 LOG.error(

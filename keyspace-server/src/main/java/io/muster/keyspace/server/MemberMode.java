@@ -6,6 +6,8 @@ import io.muster.api.Emulation;
 import io.muster.common.cluster.Feature;
 import io.muster.common.os.Reason;
 import io.muster.host.process.StartFailure;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.server.config.ServerConfig;
@@ -14,6 +16,7 @@ import io.muster.member.peer.PeerPort;
 import io.muster.storage.ModeFile;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,11 +27,15 @@ import org.slf4j.LoggerFactory;
 final class MemberMode implements Supplier<Emulation> {
     private static final Logger LOG = LoggerFactory.getLogger(MemberMode.class);
     private static final Duration TICK = Duration.ofMillis(50);
+    private static final int TICKS_PER_RETRY = 40;
 
     private final ServerConfig config;
     private final TlsFollower rules;
     // A migrated member keeps the behaviour of its etcd, which it derives at every start.
     private final boolean migrated;
+    private Optional<JobStatus> saving = Optional.empty();
+    private volatile boolean unsaved;
+    private long failedTicks;
     private final AtomicBoolean busy = new AtomicBoolean();
     private volatile ClusterMode own;
     private volatile ClusterMode logged = ClusterMode.UNSET;
@@ -79,13 +86,15 @@ final class MemberMode implements Supplier<Emulation> {
     synchronized void follow(Member member, MeterRegistry registry) {
         meters = new VersionMeters(registry)::show;
         meters.accept(emulation.version());
+        saving = Optional.of(member.conditions().add(BackgroundJob.DATA_FILES));
         adopt(member.cluster().mode());
         member.repeat(() -> tick(member), TICK);
     }
 
     private void tick(Member member) {
         ClusterRecord cluster = member.cluster();
-        if (!cluster.mode().equals(logged) && busy.compareAndSet(false, true)) {
+        boolean retries = unsaved && ++failedTicks % TICKS_PER_RETRY == 0;
+        if ((retries || !cluster.mode().equals(logged)) && busy.compareAndSet(false, true)) {
             // The Raft engine's thread must not wait for the disk.
             Thread.startVirtualThread(() -> {
                 try {
@@ -119,6 +128,8 @@ final class MemberMode implements Supplier<Emulation> {
                 explain();
             }
             save(merged);
+        } else if (unsaved) {
+            save(own);
         }
         logged = ofLog;
     }
@@ -127,8 +138,16 @@ final class MemberMode implements Supplier<Emulation> {
     private void save(ClusterMode mode) {
         try {
             ModeFile.write(config.dataDir(), mode);
+            unsaved = false;
+            saving.ifPresent(JobStatus::succeeded);
         } catch (IOException e) {
-            LOG.warn("cannot save the cluster's mode: {}", Reason.of(e));
+            if (!unsaved) {
+                LOG.warn("cannot save the cluster's mode; retrying: {}", Reason.of(e));
+            }
+            unsaved = true;
+            saving.ifPresent(status -> status.failed(
+                    "cannot save the cluster's mode in the data directory: " + Reason.of(e),
+                    "free space on its disk, and check its permissions"));
         }
     }
 

@@ -8,6 +8,7 @@ import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.server.ClientSockets;
 import io.muster.http.tls.ClientTls;
+import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
@@ -38,6 +39,7 @@ public final class ProxyServer implements RunningServer {
     private final ServerConfig config;
     private final ProxyPort port;
     private final ProxyCondition condition;
+    private final ConditionList conditions;
     private final Optional<SecretUpkeep> secret;
     private final Optional<MemberPoller> poller;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -46,11 +48,13 @@ public final class ProxyServer implements RunningServer {
             ServerConfig config,
             ProxyPort port,
             ProxyCondition condition,
+            ConditionList conditions,
             Optional<SecretUpkeep> secret,
             Optional<MemberPoller> poller) {
         this.poller = poller;
         this.secret = secret;
         this.condition = condition;
+        this.conditions = conditions;
         this.config = config;
         this.port = port;
     }
@@ -75,6 +79,11 @@ public final class ProxyServer implements RunningServer {
     static ProxyServer start(
             ServerConfig config, ServerTlsSetup tls, ClientSockets sockets, ClusterFile file, List<String> known)
             throws InterruptedException {
+        var conditions = new ConditionList(System::nanoTime);
+        conditions.include(new OpenPorts(config, tls)::ofProxy);
+        conditions.include(() -> tls.conditions(config.tls()));
+        var meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        new ConditionMeters(conditions).bindTo(meters);
         // A proxy forwards with its own certificate, so it must not admit a client that the members would reject.
         TlsFollower rules = new TlsFollower(tls, tls.policy());
         ClusterEndpoints endpoints = new ClusterEndpoints(
@@ -85,9 +94,11 @@ public final class ProxyServer implements RunningServer {
                 () -> ClusterLookup.published(config, 1),
                 config.proxy(),
                 tls.toPeers(),
-                rules::follow);
+                rules::follow,
+                conditions);
         var revocations = new RevocationFollower();
-        Optional<SecretUpkeep> secret = SecretUpkeep.begin(config, tls, revocations::generations, () -> true);
+        Optional<SecretUpkeep> secret =
+                SecretUpkeep.begin(config, tls, revocations::generations, () -> true, conditions);
         ProxyPort port = ProxyPort.start(
                 sockets.listeners(
                         config.addresses().listenClients(), config.addresses()::traffic, tls.metricsAndProxy()),
@@ -96,22 +107,27 @@ public final class ProxyServer implements RunningServer {
                 config.proxy(),
                 config.clients(),
                 config.v3().servesGateway(),
-                new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+                conditions,
+                meters);
         LOG.info(
                 "proxy: listening for client requests on {}", config.addresses().listenClients());
         warning(config).ifPresent(LOG::warn);
-        port.report(new OpenPorts(config, tls)::ofProxy);
-        port.warnings().forEach(found -> LOG.warn("{}", found.line()));
+        conditions.current().forEach(found -> LOG.warn("{}", found.line()));
         return new ProxyServer(
                 config,
                 port,
                 new ProxyCondition(config, file, known, tls.toPeers()),
+                conditions,
                 secret,
-                config.tls().secret().map(given -> poll(config, given, endpoints, revocations)));
+                config.tls().secret().map(given -> poll(config, given, endpoints, revocations, conditions)));
     }
 
     private static MemberPoller poll(
-            ServerConfig config, SecretConfig secret, ClusterEndpoints endpoints, RevocationFollower revocations) {
+            ServerConfig config,
+            SecretConfig secret,
+            ClusterEndpoints endpoints,
+            RevocationFollower revocations,
+            ConditionList conditions) {
         try {
             return new MemberPoller(
                     endpoints,
@@ -119,7 +135,8 @@ public final class ProxyServer implements RunningServer {
                     List.of(
                             revocations,
                             new RotationFollower(
-                                    config.name(), secret.settings().file())));
+                                    config.name(), secret.settings().file())),
+                    conditions);
         } catch (UnusableTls e) {
             // The ports have already loaded the same file.
             throw new IllegalStateException(e.line(), e);
@@ -145,7 +162,11 @@ public final class ProxyServer implements RunningServer {
 
     @Override
     public List<Problem> warnings() {
-        return port.warnings();
+        return conditions.current();
+    }
+
+    ConditionList conditions() {
+        return conditions;
     }
 
     @Override

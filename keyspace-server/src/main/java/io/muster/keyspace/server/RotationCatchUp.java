@@ -7,6 +7,8 @@ import io.muster.common.secret.RotationFile;
 import io.muster.common.tls.UnusableTls;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.proxy.MemberPoller.PolledMember;
@@ -32,12 +34,14 @@ final class RotationCatchUp implements AutoCloseable {
 
     private final Member member;
     private final RotationFile file;
+    private final JobStatus status;
     private final PollThread thread;
 
     RotationCatchUp(ServerConfig config, SecretConfig secret, Member member) {
         this.member = member;
         this.file = new RotationFile(secret.settings().file());
-        this.thread = new PollThread("rotation-catch-up", () -> run(config, secret));
+        this.status = member.conditions().add(BackgroundJob.ROTATION);
+        this.thread = new PollThread("rotation-catch-up", status.guard(() -> run(config, secret)));
     }
 
     @Override
@@ -55,7 +59,11 @@ final class RotationCatchUp implements AutoCloseable {
             for (long seconds = 1; !askOthers(holder); seconds = Math.min(2 * seconds, MAX_RETRY_SECONDS)) {
                 Thread.sleep(Duration.ofSeconds(seconds));
             }
+            status.succeeded();
         } catch (UnusableTls e) {
+            status.failed(
+                    "cannot check for a rotation of the cluster secret: " + e.line(),
+                    "correct that, and restart the member");
             LOG.warn("cannot check for a rotation of the cluster secret: {}", e.line());
         } catch (InterruptedException _) {
             LOG.debug("stopped checking for a rotation");
@@ -88,6 +96,11 @@ final class RotationCatchUp implements AutoCloseable {
                 }
             }
         }
+        if (!answered) {
+            status.failed(
+                    "cannot ask the other members whether the cluster secret is being rotated",
+                    "check that this member reaches their client URLs " + urls);
+        }
         return answered;
     }
 
@@ -99,6 +112,9 @@ final class RotationCatchUp implements AutoCloseable {
             LOG.info("fetched the new cluster secret {} from {}", first.to(), source.endpoint());
             return true;
         } catch (IOException e) {
+            status.failed(
+                    "cannot add the new cluster secret " + first.to() + ": " + ClusterSecret.redact(Reason.of(e)),
+                    "make --cluster-secret-file writable, or run etcdctl secret rotate again");
             LOG.warn(
                     "cannot add the new cluster secret {}: {}; if this persists, run etcdctl secret rotate again",
                     first.to(),

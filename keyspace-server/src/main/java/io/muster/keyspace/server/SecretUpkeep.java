@@ -6,6 +6,9 @@ import io.muster.common.secret.SecretFile;
 import io.muster.common.secret.SecretRing;
 import io.muster.http.tls.RevocationsUnknown;
 import io.muster.http.tls.ServerTls;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.ConditionList;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import java.security.cert.CertificateException;
@@ -30,6 +33,7 @@ final class SecretUpkeep implements AutoCloseable {
     private final ServerTlsSetup tls;
     private final Supplier<Map<String, Long>> generations;
     private final Optional<LocalCertificate> local;
+    private final JobStatus status;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("cluster-secret").daemon().factory());
 
@@ -38,11 +42,16 @@ final class SecretUpkeep implements AutoCloseable {
     private Map<String, Long> appliedGenerations = Map.of();
 
     private SecretUpkeep(
-            ServerConfig config, SecretConfig secret, ServerTlsSetup tls, Supplier<Map<String, Long>> generations) {
+            ServerConfig config,
+            SecretConfig secret,
+            ServerTlsSetup tls,
+            Supplier<Map<String, Long>> generations,
+            ConditionList conditions) {
         this.file = secret.settings().file();
         this.tls = tls;
         this.generations = generations;
-        this.local = LocalCertificate.of(config, secret);
+        this.local = LocalCertificate.of(config, secret, conditions);
+        this.status = conditions.add(BackgroundJob.SECRET_UPKEEP);
         this.appliedRing = file.current();
     }
 
@@ -54,9 +63,10 @@ final class SecretUpkeep implements AutoCloseable {
             ServerConfig config,
             ServerTlsSetup tls,
             Supplier<Map<String, Long>> generations,
-            BooleanSupplier caughtUp) {
+            BooleanSupplier caughtUp,
+            ConditionList conditions) {
         return config.tls().secret().map(secret -> {
-            var upkeep = new SecretUpkeep(config, secret, tls, generations);
+            var upkeep = new SecretUpkeep(config, secret, tls, generations, conditions);
             for (ServerTls port : tls.clientPorts()) {
                 // Health and metrics matter most without a quorum, so the known revocations suffice there.
                 boolean hasKeys = port.equals(tls.clients());
@@ -65,7 +75,7 @@ final class SecretUpkeep implements AutoCloseable {
             }
             upkeep.apply();
             var _ = upkeep.timer.scheduleWithFixedDelay(
-                    upkeep::applyOrLog, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                    upkeep.status.guard(upkeep::applyOrLog), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             return upkeep;
         });
     }
@@ -96,8 +106,13 @@ final class SecretUpkeep implements AutoCloseable {
     private void applyOrLog() {
         try {
             apply();
+            status.succeeded();
         } catch (RuntimeException e) {
             LOG.error("cannot apply a change of the cluster secret or a revocation", e);
+            status.failedSeverely(
+                    "connections with revoked certificates or a dropped secret may stay open: "
+                            + e.getClass().getSimpleName(),
+                    "restart the server, and report the stack trace in its log");
         }
     }
 

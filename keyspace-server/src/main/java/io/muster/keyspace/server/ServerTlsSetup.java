@@ -14,10 +14,13 @@ import io.muster.http.tls.ClientTls;
 import io.muster.http.tls.SelfSigned;
 import io.muster.http.tls.ServerTls;
 import io.muster.http.tls.TlsSettings;
+import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
+import io.muster.keyspace.server.config.TlsConfig;
 import io.muster.keyspace.server.proxy.ClusterFile;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.storage.DataDir;
 import io.muster.storage.UnusableDataDir;
 import java.nio.file.Path;
@@ -124,6 +127,33 @@ record ServerTlsSetup(
         }
         rules.warnings().forEach(log()::warn);
         rules.addressCheckNotice().ifPresent(log()::info);
+    }
+
+    /// The conditions of files that have changed and cannot be used.
+    List<Problem> conditions(TlsConfig config) {
+        Stream<Problem> certificates = Stream.concat(
+                        Stream.of(clients, metricsAndProxy, peers)
+                                .filter(Objects::nonNull)
+                                .map(ServerTls::reloadFailure),
+                        Stream.of(toPeers, toClientPorts).map(ClientTls::reloadFailure))
+                .flatMap(Optional::stream)
+                .map(reason -> reloadProblem(
+                        false, "the previous certificates stay in use, and the next start will fail: " + reason));
+        Stream<Problem> lists = Stream.of(config.clients(), config.peers())
+                .flatMap(settings -> Stream.ofNullable(settings.rules().crl()))
+                .flatMap(crl -> crl.failure().stream())
+                .map(reason ->
+                        reloadProblem(true, "all certificates are rejected until the CRL is readable: " + reason));
+        return Stream.concat(lists, certificates).toList();
+    }
+
+    private static Problem reloadProblem(boolean error, String problem) {
+        return new Problem(
+                error,
+                BackgroundJob.TLS_RELOAD.check(),
+                "",
+                problem,
+                "correct the file; the server reloads it without a restart");
     }
 
     /// When the certificates in use expire, in seconds since 1970, by the flag that names each.

@@ -110,8 +110,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             member.repeat(() -> warnIfNeverReached(member), Duration.ofSeconds(15));
         }
         V3Policy policy = V3Guard.policy(config, origin, member, launch.mode());
-        V3Runtime v3 =
-                new V3Runtime(member, config.v3(), policy, launch.machine().scheduler(), meters);
+        V3Runtime v3 = new V3Runtime(member, config.v3(), policy, member.scheduler(), meters);
         Optional<AddressPublisher> publisher = AddressPublisher.of(config, member, tls.toPeers());
         Optional<BackupService.Running> backup = wantedBackup.map(
                 given -> given.service().start(member, origin, given.settings(), OffsetClock.ofProcess(), meters));
@@ -121,10 +120,12 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         publisher.ifPresent(
                 job -> conditions.include(() -> job.warning().stream().toList()));
         backup.ifPresent(job -> conditions.include(job::warnings));
+        conditions.include(() -> tls.conditions(config.tls()));
+        new ConditionMeters(conditions).bindTo(meters);
         member.report(vitals);
         new CertificateMeters(tls::expiries).bindTo(meters);
         Optional<SecretUpkeep> secret = SecretUpkeep.begin(
-                config, tls, () -> member.cluster().revocations().generations(), member::hasCaughtUp);
+                config, tls, () -> member.cluster().revocations().generations(), member::hasCaughtUp, conditions);
         // Lets the member catch up before its first client arrives. If this fails, ReadyLog tries again.
         if (secret.isPresent()) {
             var _ = member.keyspace().barrier();
@@ -178,7 +179,8 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                         MachineHeartbeat.begin(
                                 config.source(),
                                 config.name(),
-                                config.peerUrls().getFirst()),
+                                config.peerUrls().getFirst(),
+                                conditions),
                         publisher,
                         secret,
                         config.tls().secret().map(given -> new RotationCatchUp(config, given, member)),

@@ -2,6 +2,7 @@ package io.muster.api.keys;
 
 import io.muster.api.Dialect;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -18,9 +19,10 @@ final class EventFanout implements AutoCloseable {
         this.lanes = lanes;
     }
 
-    static EventFanout start(Supplier<Dialect> dialect) {
-        return new EventFanout(
-                Stream.generate(() -> FanoutLane.start(dialect)).limit(LANES).toList());
+    static EventFanout start(Supplier<Dialect> dialect, CompletableFuture<Throwable> fault) {
+        return new EventFanout(Stream.generate(() -> FanoutLane.start(dialect, fault))
+                .limit(LANES)
+                .toList());
     }
 
     /// The lane for a new watch. All of its events take this one, so they stay in order.

@@ -4,6 +4,7 @@ import io.muster.api.Dialect;
 import io.muster.http.server.AnswerWave;
 import io.muster.keyspace.Event;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +33,20 @@ final class FanoutLane implements AutoCloseable {
     private @Nullable Event encodedEvent;
     private byte[] encoded = {};
 
-    private FanoutLane(Supplier<Dialect> dialect) {
+    private FanoutLane(Supplier<Dialect> dialect, CompletableFuture<Throwable> fault) {
         this.dialect = dialect;
-        thread = Thread.ofPlatform().name("fanout").daemon().unstarted(this::run);
+        thread = Thread.ofPlatform()
+                .name("fanout")
+                .daemon()
+                .uncaughtExceptionHandler((_, thrown) -> {
+                    LOG.error("v2 watches get no more events", thrown);
+                    fault.complete(thrown);
+                })
+                .unstarted(this::run);
     }
 
-    static FanoutLane start(Supplier<Dialect> dialect) {
-        FanoutLane lane = new FanoutLane(dialect);
+    static FanoutLane start(Supplier<Dialect> dialect, CompletableFuture<Throwable> fault) {
+        FanoutLane lane = new FanoutLane(dialect, fault);
         lane.thread.start();
         return lane;
     }

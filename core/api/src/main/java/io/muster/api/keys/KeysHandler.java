@@ -42,6 +42,7 @@ public final class KeysHandler implements AutoCloseable {
     private final Supplier<Dialect> syntax;
     private final PortUsage usage;
     private final KeyRequestMeters meters;
+    private final CompletableFuture<Throwable> fanoutFault = new CompletableFuture<>();
     private final EventFanout fanout;
 
     /// @param raft what the Raft headers tell, asked once per answer
@@ -60,7 +61,7 @@ public final class KeysHandler implements AutoCloseable {
         this.answers = new ResponseWriter(
                 clusterId, raft, syntax, usage, new HeldValues(keyspace, usage.responseBytes.most(), System::nanoTime));
         this.meters = new KeyRequestMeters(meters);
-        this.fanout = EventFanout.start(syntax);
+        this.fanout = EventFanout.start(syntax, fanoutFault);
     }
 
     /// Asked about each well-formed request before it is served.
@@ -103,6 +104,11 @@ public final class KeysHandler implements AutoCloseable {
     }
 
     /// Ends the fan-out of events; watches that are still open hear nothing more.
+    /// Completes with the exception that ends a thread which delivers events.
+    public CompletableFuture<Throwable> fanoutFault() {
+        return fanoutFault;
+    }
+
     @Override
     public void close() {
         fanout.close();

@@ -88,6 +88,7 @@ public final class ClientApi implements AutoCloseable {
         this.v2 = new V2Switch(member, emulation);
         this.emulation = emulation;
         this.keys = new KeysHandler(member.keyspace(), member.clusterId(), member::status, syntax, usage, meters);
+        var _ = keys.fanoutFault().thenAccept(fault -> member.conditions().threadEnded("fanout", fault));
         this.passwords = new Passwords(clock, passwordCost);
         this.v3Roots = new V3Roots(member);
         this.authenticator = new Authenticator(member::access, v3Roots, passwords);

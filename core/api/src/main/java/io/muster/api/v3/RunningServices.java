@@ -7,6 +7,8 @@ import io.muster.api.v3.call.V3Policy;
 import io.muster.common.admission.MemoryPool;
 import io.muster.host.loop.EventLoop;
 import io.muster.host.loop.Scheduler;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.member.MemberView;
 import io.muster.member.v3.V3Settings;
 import java.time.Duration;
@@ -39,6 +41,7 @@ final class RunningServices {
     private final ThreadPoolExecutor readers;
     private final EventLoop ticks;
     private final MemberServices services;
+    private final JobStatus status;
 
     RunningServices(
             MemberView member,
@@ -59,6 +62,7 @@ final class RunningServices {
         ReadLanes lanes = new ReadLanes(LANES, PAUSED_READS, readers);
         services = new MemberServices(
                 new V3Context(member, member.v3(), settings, scheduler, lanes, memory, meters), policy);
+        status = member.conditions().add(BackgroundJob.V3_SERVICES);
         ticks = scheduler.newLoop("v3 timers", fault -> LOG.error("the v3 timers have stopped", fault));
         ticks.repeat(this::tick, TICK);
         ticks.start();
@@ -77,8 +81,13 @@ final class RunningServices {
     private void tick() {
         try {
             services.tick();
+            status.succeeded();
         } catch (RuntimeException e) {
             LOG.error("a v3 timer failed", e);
+            status.failedSeverely(
+                    "a v3 timer keeps failing, so leases may not expire: "
+                            + e.getClass().getSimpleName(),
+                    "restart the member, and report the stack trace in its log");
         }
     }
 }

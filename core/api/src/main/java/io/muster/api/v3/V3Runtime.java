@@ -5,6 +5,7 @@ import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.api.v3.call.V3Policy;
 import io.muster.common.admission.MemoryPool;
 import io.muster.host.loop.Scheduler;
+import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.member.MemberView;
 import io.muster.member.v3.V3Settings;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +35,10 @@ public final class V3Runtime implements AutoCloseable {
         this.member = member;
         this.settings = settings;
         this.meters = meters;
-        var _ = member.v3InUse()
-                .thenRun(() -> Thread.ofPlatform().name("v3 starter").daemon().start(this::startUnlessClosed));
+        var _ = member.v3InUse().thenRun(() -> Thread.ofPlatform()
+                .name("v3 starter")
+                .daemon()
+                .start(member.conditions().add(BackgroundJob.V3_SERVICES).guard(this::startUnlessClosed)));
     }
 
     /// The memory of the member's clients, which the services share with the client port.

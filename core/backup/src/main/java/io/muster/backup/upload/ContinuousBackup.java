@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.backup.store.DiskReserve;
 import io.muster.backup.store.ObjectStore;
 import io.muster.backup.upload.BackupHealth.Job;
+import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.CommittedLog;
 import io.muster.member.Member;
@@ -26,7 +27,7 @@ public final class ContinuousBackup implements BackupService.Running {
     private final BackupSource source;
     private final BackupHealth health;
     private final Upkeep upkeep;
-    private final Thread thread = Thread.ofPlatform().name("backup").daemon().unstarted(this::run);
+    private final Thread thread;
     private @Nullable Uploader uploader;
     private volatile @Nullable ObjectStore store;
     private volatile boolean stopping;
@@ -50,6 +51,11 @@ public final class ContinuousBackup implements BackupService.Running {
         this.source = source;
         this.health = health;
         this.upkeep = new Upkeep(source, health);
+        this.thread = Thread.ofPlatform()
+                .name("backup")
+                .daemon()
+                .unstarted(
+                        source.member().conditions().add(BackgroundJob.BACKUP).guard(this::run));
     }
 
     @Override

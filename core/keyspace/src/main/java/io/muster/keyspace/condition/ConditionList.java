@@ -9,6 +9,9 @@ import java.util.function.Supplier;
 
 /// The conditions of one server. Every method may be called from any thread, and none blocks.
 public final class ConditionList {
+    /// The check of a thread that has ended.
+    public static final String THREAD = "thread";
+
     private final LongSupplier nanoTime;
     private final List<JobStatus> jobs = new CopyOnWriteArrayList<>();
     private final List<Supplier<List<Problem>>> sources = new CopyOnWriteArrayList<>();
@@ -31,9 +34,26 @@ public final class ConditionList {
         sources.add(source);
     }
 
+    /// Reports that an unexpected exception has ended a thread that has no [JobStatus].
+    public void threadEnded(String name, Throwable fault) {
+        List<Problem> ended = List.of(JobStatus.death(THREAD, "the thread " + name, fault));
+        include(() -> ended);
+    }
+
     public List<Problem> current() {
         List<Problem> found = new ArrayList<>();
-        sources.forEach(source -> found.addAll(source.get()));
+        for (Supplier<List<Problem>> source : sources) {
+            try {
+                found.addAll(source.get());
+            } catch (RuntimeException e) {
+                found.add(new Problem(
+                        false,
+                        "incomplete",
+                        "",
+                        "the server cannot check its state: " + e.getClass().getSimpleName(),
+                        "read its log"));
+            }
+        }
         jobs.forEach(job -> job.condition().ifPresent(found::add));
         return found.stream().distinct().toList();
     }

@@ -40,13 +40,16 @@ public final class JobStatus {
     /// Reports that an unexpected exception has ended the job. Only a restart clears that.
     public synchronized void died(Throwable fault) {
         dead = true;
-        // The exception's message may contain anything.
-        failure = new Problem(
+        failure = death(job.check(), job.title(), fault);
+    }
+
+    // The exception's message may contain anything.
+    static Problem death(String check, String subject, Throwable fault) {
+        return new Problem(
                 true,
-                job.check(),
+                check,
                 "",
-                job.title() + " has stopped after an unexpected "
-                        + fault.getClass().getSimpleName(),
+                subject + " has stopped after an unexpected " + fault.getClass().getSimpleName(),
                 "restart the server, and report the stack trace in its log");
     }
 
@@ -70,10 +73,6 @@ public final class JobStatus {
             failingSince = nanoTime.getAsLong();
         }
         failure = problem;
-    }
-
-    BackgroundJob job() {
-        return job;
     }
 
     synchronized Optional<Problem> condition() {

@@ -26,6 +26,9 @@ public record Diagnosis(
         Scope scope) {
     public static final String PATH = "/muster/doctor";
 
+    /// The route of a proxy's own conditions; see [#ofProxy].
+    public static final String PROXY_PATH = "/muster/conditions";
+
     /// A proxy forwards [#PATH]. It identifies itself by this header of `/v2/config/local/proxy`.
     public static final String PROXY_HEADER = "x-muster-proxy";
 
@@ -82,6 +85,11 @@ public record Diagnosis(
                     .member("remedy", remedy)
                     .close();
         }
+    }
+
+    /// The body of [#PROXY_PATH], which says nothing about the cluster.
+    public static Diagnosis ofProxy(List<Problem> conditions) {
+        return new Diagnosis("", "", false, List.of(), conditions, List.of(), Scope.NONE);
     }
 
     public byte[] toJson() {

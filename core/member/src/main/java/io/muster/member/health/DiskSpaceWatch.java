@@ -8,6 +8,7 @@ import io.muster.host.loop.EventLoop;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.storage.Storage;
 import java.io.IOException;
 import java.time.Duration;
@@ -47,6 +48,7 @@ public final class DiskSpaceWatch implements AutoCloseable {
     private final Failure onThisMember;
     private final Map<Long, Long> reports = new ConcurrentHashMap<>();
     private final Scheduler scheduler;
+    private final JobStatus status;
     private final EventLoop loop;
     private volatile @Nullable Failure refusal;
 
@@ -59,7 +61,9 @@ public final class DiskSpaceWatch implements AutoCloseable {
             Supplier<Group> group,
             Outbox outbox,
             Scheduler scheduler,
+            JobStatus status,
             Runnable onLook) {
+        this.status = status;
         this.scheduler = scheduler;
         this.self = self;
         this.storage = storage;
@@ -109,7 +113,11 @@ public final class DiskSpaceWatch implements AutoCloseable {
     private void tick() {
         try {
             look();
+            status.succeeded();
         } catch (IOException e) {
+            status.failed(
+                    "cannot read the free disk space, or delete old snapshots and WAL files: " + Reason.of(e),
+                    "check the mount and the permissions of the data and WAL directories");
             LOG.warn("cannot read the free disk space: {}", Reason.of(e));
         }
     }

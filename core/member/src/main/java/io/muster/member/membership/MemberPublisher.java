@@ -58,6 +58,11 @@ public final class MemberPublisher {
         }
     }
 
+    /// Whether the member list lacks the name or the client URLs of this member.
+    public boolean isPending() {
+        return isNews(store.members());
+    }
+
     private void propose(Command command, Runnable onceApplied, Runnable onFailure) {
         underWay = true;
         snapshotsAtProposal = snapshotsLoaded.getAsLong();

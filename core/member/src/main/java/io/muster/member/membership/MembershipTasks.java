@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -215,6 +216,15 @@ public final class MembershipTasks {
     /// See [ProvisionalVoter#establishedVoters].
     public Set<Long> establishedVoters() {
         return provisional.establishedVoters(engine.group());
+    }
+
+    /// Whether the voters of the Raft group differ from those of the member list.
+    public boolean isChangingVoters() {
+        return !establishedVoters()
+                .equals(known.members().stream()
+                        .filter(member -> !member.learner())
+                        .map(MemberInfo::id)
+                        .collect(Collectors.toSet()));
     }
 
     public int initialSize() {

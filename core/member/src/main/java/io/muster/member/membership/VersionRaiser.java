@@ -108,6 +108,11 @@ public final class VersionRaiser {
                 || Collections.min(announced().values()) >= ClusterRecord.FIRST_VERSION;
     }
 
+    /// Whether all members announce more than the cluster version. For the engine's thread.
+    public boolean isPending() {
+        return Collections.min(announced().values()) > store.cluster().version();
+    }
+
     private void commit(long readIndex) {
         underWay = false;
         if (engine.status().index() >= readIndex) {

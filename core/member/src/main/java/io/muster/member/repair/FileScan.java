@@ -3,6 +3,7 @@ package io.muster.member.repair;
 import io.muster.common.os.Reason;
 import io.muster.host.loop.EventLoop;
 import io.muster.host.loop.Scheduler;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.storage.DamagedData;
 import io.muster.storage.DamagedSnapshot;
 import io.muster.storage.Storage;
@@ -21,6 +22,7 @@ public final class FileScan implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FileScan.class);
 
     private static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long RETRY_NANOS = Duration.ofMinutes(1).toNanos();
     // 16 MiB/s during a scan, and a tenth of that on average.
     private static final long STEP_BYTES = 1 << 20;
     private static final Duration STEP_PAUSE = Duration.ofNanos(62_500_000);
@@ -31,6 +33,7 @@ public final class FileScan implements AutoCloseable {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private long unpausedBytes;
     private long steps;
+    private boolean failing;
 
     /// What a scan needs of its member.
     ///
@@ -43,6 +46,7 @@ public final class FileScan implements AutoCloseable {
             DamageWatch damage,
             Runnable renewSnapshot,
             Duration pause,
+            JobStatus status,
             Scheduler scheduler) {}
 
     public FileScan(Setup setup, Consumer<Throwable> halt) {
@@ -64,21 +68,32 @@ public final class FileScan implements AutoCloseable {
 
     private void scan() {
         steps = 0;
+        long pause = setup.pause.toNanos();
         long reports = setup.damage.reports();
         try {
             checkSnapshot();
             checkLog();
             setup.v3.accept(this::pace);
             setup.damage.confirmSound(reports);
+            failing = false;
+            setup.status.succeeded();
         } catch (DamagedData e) {
             setup.damage.found(e);
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("cannot check this member's files: {}", Reason.of(e));
+            // A file that was pruned meanwhile fails one scan.
+            if (failing) {
+                setup.status.failed(
+                        "cannot check the member's files for damage: " + Reason.of(e),
+                        "check the permissions of the data directory, and the kernel's log");
+            }
+            pause = Math.min(pause, failing ? RETRY_NANOS : FIRST_PAUSE_NANOS);
+            failing = true;
         } catch (CancellationException e) {
             return;
         }
         // By the amount read, so that a busy moment does not put off the next scan for long.
-        loop.schedule(this::scan, Math.max(setup.pause.toNanos(), (PART - 1) * steps * STEP_PAUSE.toNanos()));
+        loop.schedule(this::scan, Math.max(pause, (PART - 1) * steps * STEP_PAUSE.toNanos()));
     }
 
     // The state in memory is sound, so this needs no other member.

@@ -2,6 +2,7 @@ package io.muster.member.replica;
 
 import io.muster.keyspace.Command;
 import io.muster.keyspace.store.Store;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.function.BooleanSupplier;
 
@@ -9,6 +10,8 @@ import java.util.function.BooleanSupplier;
 /// keys have expired. This clock only tells when a proposal is worthwhile, so an idle keyspace writes
 /// nothing.
 public final class ExpiryTimer {
+    private static final Duration OVERDUE = Duration.ofSeconds(10);
+
     private final Store store;
     private final ReplicatedKeyspace keyspace;
     private final LogClock clock;
@@ -20,6 +23,14 @@ public final class ExpiryTimer {
         this.keyspace = keyspace;
         this.clock = clock;
         this.leading = leading;
+    }
+
+    /// Whether this member leads, and a key has outlived its TTL by more than a proposal takes.
+    public boolean isOverdue() {
+        return leading.getAsBoolean()
+                && store.nextExpiry()
+                        .filter(moment -> moment.plus(OVERDUE).isBefore(clock.now()))
+                        .isPresent();
     }
 
     /// Call at least twice a second, which is how often etcd looks for expired keys.

@@ -2,6 +2,8 @@ package io.muster.keyspace.server.pod;
 
 import io.muster.common.os.Reason;
 import io.muster.keyspace.MembershipOutcome;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.keyspace.server.config.PodSettings;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +46,10 @@ public final class ScaleDown implements AutoCloseable {
     private final Halt halt;
     private final KubernetesApi api;
     private final BootstrapRecord record;
-    private final Thread thread =
-            Thread.ofPlatform().name("scale-down").daemon().unstarted(this::run);
+    private final JobStatus following;
+    private final JobStatus recording;
+    private final Thread thread;
+    private final AtomicLong reports = new AtomicLong();
     private volatile String notice = "";
 
     private ScaleDown(PodSettings pod, Path dataDir, Member member, Halt halt) throws IOException {
@@ -53,6 +58,9 @@ public final class ScaleDown implements AutoCloseable {
         this.halt = halt;
         this.api = new KubernetesApi(pod);
         this.record = new BootstrapRecord(api, pod, dataDir);
+        this.following = member.conditions().add(BackgroundJob.KUBERNETES);
+        this.recording = member.conditions().add(BackgroundJob.KUBERNETES);
+        this.thread = Thread.ofPlatform().name("scale-down").daemon().unstarted(following.guard(this::run));
     }
 
     /// Empty for a member that is not a pod, or has no service account.
@@ -66,6 +74,11 @@ public final class ScaleDown implements AutoCloseable {
             return Optional.of(started);
         } catch (IOException e) {
             LOG.error("a scale-down will not remove members: {}", Reason.of(e));
+            member.conditions()
+                    .add(BackgroundJob.KUBERNETES)
+                    .failed(
+                            "a scale-down will not remove members: " + Reason.of(e),
+                            "mount the service account, and restart the pod");
             return Optional.empty();
         }
     }
@@ -112,6 +125,7 @@ public final class ScaleDown implements AutoCloseable {
         boolean recordedAlone = false;
         try {
             for (long round = 0; ; Thread.sleep(INTERVAL)) {
+                long reportsBefore = reports.get();
                 try {
                     if (member.status().leaderId() == member.id()
                             || member.status().leaderId() == 0) {
@@ -123,10 +137,16 @@ public final class ScaleDown implements AutoCloseable {
                             .equals(List.of(member.id()));
                     if (round % ROUNDS_PER_RECORD == 0 || alone != recordedAlone) {
                         // A sole member that has started without the API may be serving beside the real cluster.
-                        record.confirm(member.clusterId(), alone).ifPresent(alone ? halt::halt : LOG::error);
+                        Optional<String> conflict = record.confirm(member.clusterId(), alone);
+                        conflict.ifPresent(alone ? halt::halt : LOG::error);
+                        conflict.ifPresentOrElse(
+                                text -> recording.failedSeverely(text, "see the pod's log"), recording::succeeded);
                         recordedAlone = alone;
                     }
                     round++;
+                    if (reports.get() == reportsBefore) {
+                        following.succeeded();
+                    }
                 } catch (IOException | ExecutionException e) {
                     report(e);
                 }
@@ -187,6 +207,10 @@ public final class ScaleDown implements AutoCloseable {
     }
 
     private void report(String text) {
+        reports.incrementAndGet();
+        following.failed(
+                text,
+                "check the StatefulSet, its service account and its Role; until then, a scale-down removes no member");
         if (!text.equals(notice)) {
             notice = text;
             LOG.warn("{}", text);

@@ -4,6 +4,9 @@ import io.muster.common.etcd.SecretFlags;
 import io.muster.common.os.Reason;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.ConditionList;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.cluster.BootstrapHttp;
@@ -54,10 +57,13 @@ public final class ClusterEndpoints implements AutoCloseable {
     private final Consumer<ClusterMode> modes;
     private final Map<String, Long> failedAt = new ConcurrentHashMap<>();
     private final Semaphore hurry = new Semaphore(0);
+    private final JobStatus refreshing;
+    private final JobStatus saving;
     private final Thread thread;
     private volatile List<String> clientUrls = List.of();
     private List<String> peerUrls;
     private long hintsDue = System.nanoTime();
+    private boolean responded;
     private long clusterId;
     private long savedClusterId;
     private Duration confirmationInterval = HINT_INTERVAL;
@@ -78,7 +84,8 @@ public final class ClusterEndpoints implements AutoCloseable {
             Hints hints,
             ProxySettings settings,
             ClientTls tls,
-            Consumer<ClusterMode> modes)
+            Consumer<ClusterMode> modes,
+            ConditionList conditions)
             throws InterruptedException {
         this.file = file;
         this.hints = hints;
@@ -89,7 +96,12 @@ public final class ClusterEndpoints implements AutoCloseable {
         this.settings = settings;
         this.tls = tls;
         this.modes = modes;
-        this.thread = Thread.ofPlatform().name("proxy-endpoints").daemon().unstarted(this::lookFromTimeToTime);
+        this.refreshing = conditions.add(BackgroundJob.PROXY_ENDPOINTS);
+        this.saving = conditions.add(BackgroundJob.DATA_FILES);
+        this.thread = Thread.ofPlatform()
+                .name("proxy-endpoints")
+                .daemon()
+                .unstarted(refreshing.guard(this::lookFromTimeToTime));
         look();
         thread.start();
     }
@@ -128,7 +140,10 @@ public final class ClusterEndpoints implements AutoCloseable {
         try {
             while (true) {
                 Thread.sleep(shorter(EAGER_INTERVAL, settings.refreshInterval()));
-                Duration rest = settings.refreshInterval().minus(EAGER_INTERVAL);
+                Duration rest = (responded
+                                ? settings.refreshInterval()
+                                : shorter(HINT_INTERVAL, settings.refreshInterval()))
+                        .minus(EAGER_INTERVAL);
                 if (!clientUrls.isEmpty() && rest.isPositive()) {
                     boolean _ = hurry.tryAcquire(rest.toMillis(), TimeUnit.MILLISECONDS);
                 }
@@ -137,6 +152,8 @@ public final class ClusterEndpoints implements AutoCloseable {
                     look();
                 } catch (RuntimeException e) {
                     LOG.warn("cannot refresh the endpoints; continuing with {}: {}", clientUrls, Reason.of(e));
+                    refreshing.failed(
+                            "cannot refresh the endpoints: " + e.getClass().getSimpleName(), "read the proxy's log");
                 }
             }
         } catch (InterruptedException e) {
@@ -158,10 +175,15 @@ public final class ClusterEndpoints implements AutoCloseable {
                 cluster = askAtHints(http);
             }
         }
+        responded = cluster.isPresent();
         if (cluster.isEmpty()) {
             LOG.warn("no member responds at {}; continuing with {}", asked, clientUrls);
+            refreshing.failed(
+                    "no member of the proxy's cluster responds at " + asked + ", so its endpoints may be out of date",
+                    "start the members, or check the network and the certificates of their peer ports");
             return;
         }
+        refreshing.succeeded();
         modes.accept(cluster.get().mode());
         // A member that has just restarted lists no client URLs until it has applied its log.
         if (!clientUrls.isEmpty() && urls(cluster.get(), MemberInfo::clientUrls).isEmpty()) {
@@ -237,14 +259,19 @@ public final class ClusterEndpoints implements AutoCloseable {
 
     private void remember(List<String> now) {
         if (now.equals(peerUrls) && now.equals(written()) && clusterId == savedClusterId) {
+            saving.succeeded();
             return;
         }
         try {
             file.write(now, clusterId);
             savedClusterId = clusterId;
+            saving.succeeded();
             LOG.info("updated peer urls in cluster file from {} to {}", peerUrls, now);
         } catch (IOException e) {
             LOG.warn("cannot write the proxy's cluster file {}: {}", file, Reason.of(e));
+            saving.failed(
+                    "cannot write " + file + ", so the proxy may not find its cluster after a restart",
+                    "free space on its disk, and check its permissions");
         }
         peerUrls = now;
     }

@@ -7,6 +7,9 @@ import io.muster.http.client.WebClient;
 import io.muster.http.client.WebRequest;
 import io.muster.http.client.WebResponse;
 import io.muster.http.tls.ClientTls;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.ConditionList;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.JoinProtocol;
 import java.io.IOException;
@@ -15,6 +18,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +31,8 @@ public final class MemberPoller implements AutoCloseable {
 
     /// One thing to fetch. If it fails, it is tried at the next member.
     public interface Task {
+        BackgroundJob job();
+
         void poll(PolledMember member) throws IOException, InterruptedException;
     }
 
@@ -50,11 +56,14 @@ public final class MemberPoller implements AutoCloseable {
     private final List<PollThread> threads;
 
     /// Starts to poll. Each task has a thread, so that one that needs a quorum does not delay the others.
-    public MemberPoller(ClusterEndpoints endpoints, ClientTls holder, List<Task> tasks) {
+    public MemberPoller(ClusterEndpoints endpoints, ClientTls holder, List<Task> tasks, ConditionList conditions) {
         this.endpoints = endpoints;
         this.http = BootstrapHttp.toPeers(holder);
         this.threads = tasks.stream()
-                .map(task -> new PollThread("proxy-poll", () -> repeat(task)))
+                .map(task -> {
+                    JobStatus status = conditions.add(task.job());
+                    return new PollThread("proxy-poll", status.guard(() -> repeat(task, status)));
+                })
                 .toList();
     }
 
@@ -64,11 +73,16 @@ public final class MemberPoller implements AutoCloseable {
         http.close();
     }
 
-    private void repeat(Task task) {
+    private void repeat(Task task, JobStatus status) {
         Set<String> failing = new HashSet<>();
         try {
             while (true) {
-                pollOnce(task, failing);
+                pollOnce(task, failing)
+                        .ifPresentOrElse(
+                                problem -> status.failed(
+                                        problem,
+                                        "check that the proxy reaches the members' client URLs, and that its --cluster-secret-file is current and writable"),
+                                status::succeeded);
                 Thread.sleep(INTERVAL);
             }
         } catch (InterruptedException _) {
@@ -76,22 +90,27 @@ public final class MemberPoller implements AutoCloseable {
         }
     }
 
-    private void pollOnce(Task task, Set<String> failing) throws InterruptedException {
+    // Returns the last failure, if no member has served the task.
+    private Optional<String> pollOnce(Task task, Set<String> failing) throws InterruptedException {
         List<String> urls = endpoints.all().stream()
                 .filter(url -> SecretFlags.plainUrl(url).isEmpty())
                 .sorted(Comparator.comparing(failing::contains))
                 .toList();
         failing.retainAll(urls);
+        Optional<String> problem = Optional.empty();
         for (String url : urls) {
             try {
                 task.poll(new PolledMember(http, url));
                 failing.remove(url);
-                return;
+                return Optional.empty();
             } catch (IOException | RuntimeException e) {
+                String reason = ClusterSecret.redact(Reason.of(e));
+                problem = Optional.of(task.job().title() + " fails at " + url + ": " + reason);
                 if (failing.add(url)) {
-                    LOG.warn("proxy: cannot poll {}: {}", url, ClusterSecret.redact(Reason.of(e)));
+                    LOG.warn("proxy: cannot poll {}: {}", url, reason);
                 }
             }
         }
+        return problem;
     }
 }

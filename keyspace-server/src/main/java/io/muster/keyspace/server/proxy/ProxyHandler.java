@@ -11,6 +11,7 @@ import io.muster.http.server.Redirect;
 import io.muster.http.server.Rejection;
 import io.muster.http.server.RequestPath;
 import io.muster.http.server.Routes;
+import io.muster.keyspace.wire.Diagnosis;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class ProxyHandler extends EntryHandler {
     static final String METRICS = "/metrics";
     static final String CONFIG = "/v2/config/local/proxy";
-    private static final Set<String> OWN = Set.of(METRICS, CONFIG);
+    private static final Set<String> OWN = Set.of(METRICS, CONFIG, Diagnosis.PROXY_PATH);
 
     private final Forwarder forwarder;
     private final boolean readonly;

@@ -18,11 +18,11 @@ import io.muster.http.server.HttpServerSetup;
 import io.muster.http.server.PortUsage;
 import io.muster.http.server.Routes;
 import io.muster.http.tls.ClientTls;
+import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.wire.Diagnosis;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.keyspace.wire.Exposure;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// The client port of a proxy, on any number of addresses.
@@ -36,7 +36,7 @@ public final class ProxyPort implements AutoCloseable {
     private final Forwarder forwarder;
     private final GrpcRejection grpc;
     private final Javalin javalin;
-    private volatile Supplier<List<Problem>> warnings = List::of;
+    private final ConditionList conditions;
 
     private ProxyPort(
             List<HttpServerSetup.Listener> sockets,
@@ -45,15 +45,18 @@ public final class ProxyPort implements AutoCloseable {
             ProxySettings settings,
             ClientSettings clients,
             boolean gateway,
+            ConditionList conditions,
             PrometheusMeterRegistry meters) {
         this.endpoints = endpoints;
         this.meters = meters;
+        this.conditions = conditions;
         this.forwarder = new Forwarder(endpoints, settings, tls, meters);
         PortUsage usage = PortUsage.ofProxyPort(clients.limits(), meters);
         Routes routes = new Routes("proxy", Gatekeeper.withoutUsers(Audience.ANYONE, Audience.UPSTREAM_USERS));
         ProxyHandler handler = new ProxyHandler(routes, forwarder, settings.readonly(), usage, clients, gateway);
         routes.serve(ProxyHandler.METRICS, "GET", Audience.ANYONE, this::showMetrics);
         routes.serve(ProxyHandler.CONFIG, "GET", Audience.ANYONE, context -> showEndpoints(context, settings));
+        routes.serve(Diagnosis.PROXY_PATH, "GET", Audience.ANYONE, this::showConditions);
         routes.add(
                 new Route(Route.ANY_METHOD, "/*", Audience.UPSTREAM_USERS, Body.flat(clients.maxRequestBytes())),
                 handler::forward);
@@ -75,20 +78,12 @@ public final class ProxyPort implements AutoCloseable {
             ProxySettings settings,
             ClientSettings clients,
             boolean gateway,
+            ConditionList conditions,
             PrometheusMeterRegistry meters) {
-        ProxyPort port = new ProxyPort(sockets, endpoints, tls, settings, clients, gateway, meters);
+        ProxyPort port = new ProxyPort(sockets, endpoints, tls, settings, clients, gateway, conditions, meters);
         port.forwarder.start();
         port.javalin.start();
         return port;
-    }
-
-    /// Sets the source of the proxy's [Exposure]s, which `etcdctl doctor` reads from this port.
-    public void report(Supplier<List<Problem>> source) {
-        warnings = source;
-    }
-
-    public List<Problem> warnings() {
-        return warnings.get();
     }
 
     /// Stops accepting clients, ends open requests and releases the ports.
@@ -111,10 +106,17 @@ public final class ProxyPort implements AutoCloseable {
         context.status(200).contentType(METRICS_TYPE).result(meters.scrape(METRICS_TYPE));
     }
 
+    private void showConditions(Context context) {
+        context.status(200)
+                .contentType(Routes.JSON)
+                .result(Diagnosis.ofProxy(conditions.current()).toJson());
+    }
+
     private void showEndpoints(Context context, ProxySettings settings) {
         context.header(Diagnosis.PROXY_HEADER, settings.fallback() ? Diagnosis.FALLBACK : "configured");
         context.header(
-                Exposure.PROXY_HEADER, warnings().stream().map(Problem::check).collect(Collectors.joining(",")));
+                Exposure.PROXY_HEADER,
+                conditions.current().stream().map(Problem::check).collect(Collectors.joining(",")));
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         ArrayNode urls = json.putArray("endpoints");
         endpoints.available().forEach(urls::add);

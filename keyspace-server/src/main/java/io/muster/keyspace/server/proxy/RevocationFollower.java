@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.proxy;
 
+import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.member.cluster.CertificateProtocol;
 import java.io.IOException;
 import java.util.Map;
@@ -11,6 +12,11 @@ public final class RevocationFollower implements MemberPoller.Task {
 
     public Map<String, Long> generations() {
         return generations;
+    }
+
+    @Override
+    public BackgroundJob job() {
+        return BackgroundJob.REVOCATIONS;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.muster.common.secret.Rotation;
 import io.muster.common.secret.Rotation.Stage;
 import io.muster.common.secret.RotationFile;
 import io.muster.common.secret.SecretFile;
+import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.server.proxy.MemberPoller.PolledMember;
 import io.muster.member.cluster.RotationProtocol;
 import io.muster.member.cluster.RotationProtocol.ProxyReport;
@@ -28,6 +29,11 @@ public final class RotationFollower implements MemberPoller.Task {
     public RotationFollower(String name, SecretFile file) {
         this.name = name;
         this.file = new RotationFile(file);
+    }
+
+    @Override
+    public BackgroundJob job() {
+        return BackgroundJob.ROTATION;
     }
 
     @Override

@@ -82,18 +82,22 @@ public final class MachineDiscovery {
     }
 
     /// Renews the registration for another week. A failure does no harm.
-    public static void renew(
+    ///
+    /// @return whether the service has accepted it
+    public static boolean renew(
             WebClient http, Sleeper sleeper, Consumer<String> notice, String url, String name, String peerUrl)
             throws InterruptedException {
         DiscoveryUrl place = DiscoveryUrl.parse(url);
         MachineDiscovery discovery =
                 new MachineDiscovery(new DiscoveryClient(http, PATIENCE), sleeper, notice, place, name, peerUrl);
-        switch (discovery.register()) {
+        DiscoveryAnswer response = discovery.register();
+        switch (response) {
             case DiscoveryAnswer.Done _ -> {}
             case DiscoveryAnswer.Denied denied -> notice.accept("Discovery heartbeat was refused: " + denied);
             case DiscoveryAnswer.Foreign foreign -> notice.accept("Discovery heartbeat failed: " + foreign.what());
             case DiscoveryAnswer.Missing missing -> notice.accept("Discovery heartbeat failed: " + missing.reason());
         }
+        return response instanceof DiscoveryAnswer.Done;
     }
 
     private Finding ask() throws InterruptedException {

@@ -1,6 +1,9 @@
 package io.muster.keyspace.server.v04;
 
 import io.muster.http.client.WebClient;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.ConditionList;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.member.cluster.BootstrapHttp;
 import java.time.Duration;
@@ -13,6 +16,8 @@ import org.slf4j.LoggerFactory;
 public final class MachineHeartbeat implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MachineHeartbeat.class);
     private static final Duration PAUSE = Duration.ofHours(MachineDiscovery.LIFE.toHours() / 8);
+    private static final Duration RETRY = Duration.ofMinutes(5);
+    private static final String REMEDY = "restore the service, or correct or remove the discovery URL";
 
     private final Thread thread;
 
@@ -21,13 +26,16 @@ public final class MachineHeartbeat implements AutoCloseable {
     }
 
     /// Starts the heartbeat if the cluster was found through such a service.
-    public static Optional<MachineHeartbeat> begin(ClusterSource source, String name, String peerUrl) {
+    public static Optional<MachineHeartbeat> begin(
+            ClusterSource source, String name, String peerUrl, ConditionList conditions) {
         if (!(source instanceof ClusterSource.V04Peers peers) || peers.discovery() == null) {
             return Optional.empty();
         }
         String url = peers.discovery();
-        return Optional.of(new MachineHeartbeat(
-                Thread.ofVirtual().name("discovery-heartbeat").start(() -> beat(url, name, peerUrl))));
+        JobStatus status = conditions.add(BackgroundJob.TOKEN);
+        return Optional.of(new MachineHeartbeat(Thread.ofVirtual()
+                .name("discovery-heartbeat")
+                .start(status.guard(() -> beat(url, name, peerUrl, status)))));
     }
 
     @Override
@@ -35,16 +43,24 @@ public final class MachineHeartbeat implements AutoCloseable {
         thread.interrupt();
     }
 
-    private static void beat(String url, String name, String peerUrl) {
+    private static void beat(String url, String name, String peerUrl, JobStatus status) {
         try (WebClient http = BootstrapHttp.open(Optional.empty())) {
             while (true) {
-                MachineDiscovery.renew(http, Thread::sleep, LOG::info, url, name, peerUrl);
-                Thread.sleep(PAUSE);
+                if (MachineDiscovery.renew(http, Thread::sleep, LOG::info, url, name, peerUrl)) {
+                    status.succeeded();
+                    Thread.sleep(PAUSE);
+                } else {
+                    status.failed(
+                            "cannot renew the registration at the discovery service, which expires after a week",
+                            REMEDY);
+                    Thread.sleep(RETRY);
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IllegalArgumentException e) {
             LOG.warn("the discovery URL {} is invalid: {}", url, e.getMessage());
+            status.failed("the discovery URL is invalid", REMEDY);
         }
     }
 }

@@ -32,6 +32,7 @@ public final class ClientTls {
 
     // Guarded by this.
     private String stamp;
+    private Optional<String> reloadFailure = Optional.empty();
     private Optional<TlsFiles.Validity> validity = Optional.empty();
     private @Nullable SSLContext context;
 
@@ -89,14 +90,24 @@ public final class ClientTls {
                 LOG.info("reloaded the TLS files for outgoing connections certificate={}", files.origin());
             }
             context = read;
+            reloadFailure = Optional.empty();
             return read;
         } catch (UnusableTls e) {
             if (current == null) {
                 throw new IllegalStateException(e.line(), e);
             }
             LOG.error("cannot use the new TLS files, the previous ones stay in use: {}", e.line());
+            reloadFailure = Optional.of(e.line());
             return current;
         }
+    }
+
+    /// Why new connections still use the previous certificate, if they do.
+    public synchronized Optional<String> reloadFailure() {
+        if (context != null) {
+            var _ = context();
+        }
+        return reloadFailure;
     }
 
     /// See [TlsSource#secrets]. As the tag of a Jetty request, it keeps the request off connections from before a step

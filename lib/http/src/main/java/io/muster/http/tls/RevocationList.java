@@ -16,6 +16,7 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -48,6 +49,16 @@ public final class RevocationList {
         if (!now.equals(stamp)) {
             revoked = read();
             stamp = now;
+        }
+    }
+
+    /// Why the file is unusable, if it is.
+    public Optional<String> failure() {
+        try {
+            load();
+            return Optional.empty();
+        } catch (UnusableTls e) {
+            return Optional.of(e.line());
         }
     }
 

@@ -55,6 +55,7 @@ public final class ServerTls {
     // Guarded by this.
     private final Set<Connector> connectors = Collections.newSetFromMap(new WeakHashMap<>());
     private String stamp;
+    private Optional<String> reloadFailure = Optional.empty();
     private Optional<TlsFiles.Validity> validity;
 
     private ServerTls(TlsSource files, ClientAuthentication clients, TlsRules rules) throws UnusableTls {
@@ -292,12 +293,20 @@ public final class ServerTls {
             SSLContext context = files.context(this::checkInHandshake);
             factory.reload(f -> f.setSslContext(context));
             validity = files.validity();
+            reloadFailure = Optional.empty();
             LOG.info("reloaded the TLS files certificate={}", files.origin());
         } catch (UnusableTls e) {
             LOG.error("cannot use the new TLS files, the previous ones stay in use: {}", e.line());
+            reloadFailure = Optional.of(e.line());
         } catch (Exception e) {
             throw new IllegalStateException("TLS cannot be set up again", e);
         }
+    }
+
+    /// Why the port still uses its previous certificate, if it does.
+    public synchronized Optional<String> reloadFailure() {
+        refresh();
+        return reloadFailure;
     }
 
     /// What is asked of clients now, see [#require].

@@ -51,6 +51,7 @@ import io.muster.grpc.v3.AuthUserRevokeRoleResponse;
 import io.muster.grpc.v3.AuthenticateRequest;
 import io.muster.grpc.v3.AuthenticateResponse;
 import io.muster.grpc.v3.Permission;
+import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -348,6 +349,10 @@ public final class V3AuthService implements V3Service {
             LOG.error(
                     "the files of --auth-token have become unusable, so v3 tokens are rejected until a restart: {}",
                     e.getMessage());
+            context.job(BackgroundJob.AUTH_TOKEN)
+                    .failedSeverely(
+                            "the files of --auth-token have become unusable, so v3 tokens are rejected",
+                            "restore them, and restart the member");
             return TokenIssuer.NONE;
         }
     }

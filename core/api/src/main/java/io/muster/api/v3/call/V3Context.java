@@ -10,6 +10,8 @@ import io.muster.grpc.v3.ResponseHeader;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.Role;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.member.MemberView;
 import io.muster.member.v3.V3Log;
 import io.muster.member.v3.V3Settings;
@@ -70,6 +72,11 @@ public record V3Context(
     public static V3Error report(String what, Throwable fault) {
         LOG.error("{} failed", what, fault);
         return new V3Error(V3Error.Code.INTERNAL, "internal error; see the log of the member");
+    }
+
+    /// Adds a job to the member's list of conditions.
+    public JobStatus job(BackgroundJob job) {
+        return member.conditions().add(job);
     }
 
     public ResponseHeader header(long revision) {

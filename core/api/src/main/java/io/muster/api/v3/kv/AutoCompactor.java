@@ -6,6 +6,8 @@ import io.muster.api.v3.call.V3Service;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.CompactionRequest;
 import io.muster.grpc.v3.CompactionResponse;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -23,10 +25,12 @@ public final class AutoCompactor implements V3Service {
 
     private final V3Context context;
     private final CompactionSchedule schedule;
+    private final JobStatus status;
     private volatile boolean underWay;
 
     public AutoCompactor(V3Context context) {
         this.context = context;
+        this.status = context.job(BackgroundJob.COMPACTION);
         this.schedule = new CompactionSchedule(
                 context.settings().autoCompaction(), context.scheduler().nanoTime());
     }
@@ -40,7 +44,11 @@ public final class AutoCompactor implements V3Service {
     public void tick() {
         MvccState state = context.log().state();
         long target = schedule.target(context.scheduler().nanoTime(), state.revision());
-        if (underWay || target <= Math.max(1, state.compactRevision()) || !context.isLeader()) {
+        if (target <= Math.max(1, state.compactRevision()) || !context.isLeader()) {
+            status.succeeded();
+            return;
+        }
+        if (underWay) {
             return;
         }
         underWay = true;
@@ -53,9 +61,13 @@ public final class AutoCompactor implements V3Service {
                                 "automatic compaction failed; retrying revision={} error={}",
                                 target,
                                 failed.error().text());
+                        status.failed(
+                                "automatic compaction fails: " + failed.error().text(),
+                                "remove that cause; the leader keeps trying");
                         context.scheduler().after(RETRY_PAUSE.toNanos(), () -> underWay = false);
                     } else {
                         LOG.info("compacted the v3 history revision={}", target);
+                        status.succeeded();
                         underWay = false;
                     }
                 });

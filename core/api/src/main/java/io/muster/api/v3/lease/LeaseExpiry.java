@@ -9,6 +9,8 @@ import io.muster.grpc.log.LeaseCommand;
 import io.muster.grpc.log.LeaseTimeLeft;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.AlarmType;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import java.time.Duration;
@@ -29,6 +31,7 @@ final class LeaseExpiry {
     private final LeaseTimers timers;
     private final LongSupplier clock;
     private final Counter expired;
+    private final JobStatus job;
 
     // The term and the time of the last tick at which the member had a leader.
     private long term;
@@ -43,6 +46,7 @@ final class LeaseExpiry {
         this.context = context;
         this.timers = timers;
         this.clock = clock;
+        this.job = context.job(BackgroundJob.LEASE_EXPIRY);
         this.expired = Counter.builder("etcd.debugging.server.lease.expired")
                 .description("leases that expired while this member was the leader")
                 .register(context.meters());
@@ -54,6 +58,13 @@ final class LeaseExpiry {
         boolean leads = status.role() == MemberRole.LEADER;
         if (leads && context.log().stall().compareTo(OUTAGE) > 0) {
             writesFail = true;
+        }
+        if (leads && writesFail) {
+            job.failed(
+                    "leases do not expire, because the leader's v3 writes fail",
+                    "free disk space or memory, or relieve the slow disks; the leases then get the lost time back");
+        } else {
+            job.succeeded();
         }
         if (status.leaderId() == 0 || (leads && writesFail)) {
             interrupted = true;

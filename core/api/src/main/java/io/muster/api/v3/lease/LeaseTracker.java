@@ -1,6 +1,8 @@
 package io.muster.api.v3.lease;
 
 import io.muster.api.v3.call.V3Context;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccView;
@@ -24,6 +26,7 @@ final class LeaseTracker implements V3Log.Listener {
 
     private final V3Context context;
     private final LeaseTimers timers;
+    private final JobStatus status;
     private final AtomicBoolean changed = new AtomicBoolean(true);
     private final AtomicBoolean replaced = new AtomicBoolean(true);
     private volatile boolean reading;
@@ -33,6 +36,7 @@ final class LeaseTracker implements V3Log.Listener {
     LeaseTracker(V3Context context, LeaseTimers timers) {
         this.context = context;
         this.timers = timers;
+        this.status = context.job(BackgroundJob.LEASE_EXPIRY);
     }
 
     @Override
@@ -82,6 +86,7 @@ final class LeaseTracker implements V3Log.Listener {
             }
             stamp = totals.stamp();
             count = totals.count();
+            status.succeeded();
             if (timers.size() > 2 * count + STALE_TIMERS) {
                 timers.retain(id -> Leases.exists(tables, id));
             }
@@ -90,6 +95,10 @@ final class LeaseTracker implements V3Log.Listener {
         } catch (RuntimeException e) {
             if (!(e instanceof BackendClosedException)) {
                 LOG.warn("cannot read the leases, so new ones do not expire; retrying: {}", e.toString());
+                status.failedSeverely(
+                        "cannot read the leases, so new ones do not expire: "
+                                + e.getClass().getSimpleName(),
+                        "read the member's log, and restart it");
             }
             replaced.compareAndSet(false, reload);
             changed.set(true);

@@ -27,6 +27,7 @@ import io.muster.grpc.v3.CompactionResponse;
 import io.muster.grpc.v3.DeleteRangeRequest;
 import io.muster.grpc.v3.DeleteRangeResponse;
 import io.muster.keyspace.access.Access;
+import io.muster.keyspace.condition.ConditionList;
 import io.muster.member.MemberView;
 import io.muster.member.v3.V3Settings;
 import io.muster.mvcc.Inspector;
@@ -184,6 +185,7 @@ public final class ManualMember implements V3Dispatcher {
                 (_, method, _) -> switch (method.getName()) {
                     case "id", "clusterId" -> 1L;
                     case "status" -> new RaftStatus(MemberRole.FOLLOWER, 2, 0, log.hasLeader ? 2 : 0);
+                    case "conditions" -> new ConditionList(scheduler::nanoTime);
                     case "access" -> v2Access;
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
