@@ -3,10 +3,11 @@ package io.muster.etcdctl;
 import io.muster.client.Cluster;
 import io.muster.client.ClusterUnavailable;
 import io.muster.client.CommandFailure;
-import io.muster.client.Endpoint;
 import io.muster.client.ExitCode;
+import io.muster.client.HealthProbe;
 import io.muster.client.HttpRequest;
 import io.muster.client.socket.HttpResponse;
+import io.muster.keyspace.membership.ClientUrls;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.HealthJson;
 import io.muster.keyspace.wire.MalformedBytesException;
@@ -59,8 +60,9 @@ record ClusterHealth(Cluster cluster, Terminal terminal) {
     private boolean checkAll(List<MemberInfo> members) throws CommandFailure {
         boolean healthy = false;
         Set<String> divergences = new LinkedHashSet<>();
+        var probe = new HealthProbe(cluster, new ClientUrls(members));
         for (MemberInfo member : members) {
-            healthy |= check(member, divergences);
+            healthy |= check(probe, member, divergences);
         }
         if (members.stream().allMatch(member -> member.clientUrls().isEmpty())) {
             divergenceAtEndpoint().ifPresent(divergences::add);
@@ -87,14 +89,14 @@ record ClusterHealth(Cluster cluster, Terminal terminal) {
         }
     }
 
-    private boolean check(MemberInfo member, Set<String> divergences) throws CommandFailure {
+    private boolean check(HealthProbe probe, MemberInfo member, Set<String> divergences) throws CommandFailure {
         String id = "member " + member.hexId();
         if (member.clientUrls().isEmpty()) {
             terminal.printLine(id + " is unreachable: no available published client urls");
             return false;
         }
         for (String url : member.clientUrls()) {
-            Optional<Boolean> health = health(member, url, divergences);
+            Optional<Boolean> health = health(probe, member, url, divergences);
             if (health.isPresent()) {
                 String word = health.get() ? "healthy" : "unhealthy";
                 terminal.printLine(id + " is " + word + ": got " + word + " result from " + url);
@@ -105,9 +107,10 @@ record ClusterHealth(Cluster cluster, Terminal terminal) {
         return false;
     }
 
-    private Optional<Boolean> health(MemberInfo member, String url, Set<String> divergences) throws CommandFailure {
+    private Optional<Boolean> health(HealthProbe probe, MemberInfo member, String url, Set<String> divergences)
+            throws CommandFailure {
         try {
-            HttpResponse reply = cluster.askOne(Endpoint.parse(url), HttpRequest.get("/health"));
+            HttpResponse reply = probe.ask(member, url);
             HealthJson.divergence(reply.body()).ifPresent(divergences::add);
             boolean healthy = HealthJson.read(reply.body());
             // On standard error, because scripts parse the other lines.
@@ -117,8 +120,18 @@ record ClusterHealth(Cluster cluster, Terminal terminal) {
                             + reason.replaceAll("\\p{Cc}", " ") + "; see etcdctl doctor"));
             return Optional.of(healthy);
         } catch (IOException | IllegalArgumentException | MalformedBytesException e) {
+            // That is to be expected of a load balancer, and the member's own URL decides.
+            if (e instanceof HealthProbe.WrongResponder
+                    && !probe.urls().mostSpecific(member).contains(url)) {
+                return Optional.empty();
+            }
             terminal.printLine("failed to check the health of member %s on %s: Get %s/health: %s"
                     .formatted(member.hexId(), url, url, e.getMessage()));
+            if (e instanceof IOException failure) {
+                cluster.tlsAdvice(failure)
+                        .ifPresent(advice -> terminal.printError("member " + member.hexId()
+                                + " may be running: TLS fails with " + url + "; " + advice.remedy()));
+            }
             return Optional.empty();
         }
     }

@@ -126,8 +126,9 @@ final class ClusterLock {
         HttpResponse answer = ask(HttpRequest.get("/v2/members"));
         List<Quorum.Member> members = new ArrayList<>();
         if (answer.status() == 200) {
-            var health = new MemberHealth(cluster);
-            for (MemberInfo member : MembersJson.read(answer.body(), answer.header(MembersJson.LEARNERS_HEADER))) {
+            List<MemberInfo> listed = MembersJson.read(answer.body(), answer.header(MembersJson.LEARNERS_HEADER));
+            var health = new MemberHealth(cluster, listed);
+            for (MemberInfo member : listed) {
                 if (member.learner()) {
                     continue;
                 }

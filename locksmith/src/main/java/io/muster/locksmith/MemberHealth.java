@@ -3,15 +3,17 @@ package io.muster.locksmith;
 import io.muster.client.Cluster;
 import io.muster.client.ClusterUnavailable;
 import io.muster.client.CommandFailure;
-import io.muster.client.Endpoint;
+import io.muster.client.HealthProbe;
 import io.muster.client.HttpRequest;
 import io.muster.client.MemberUnreachable;
+import io.muster.keyspace.membership.ClientUrls;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.HealthJson;
 import io.muster.keyspace.wire.MalformedBytesException;
 import io.muster.keyspace.wire.SelfStatsJson;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -24,24 +26,26 @@ final class MemberHealth {
             "^etcd_network_active_peers\\{[^}]*Remote=\"(\\p{XDigit}+)\"[^}]*} 1(?:\\.0)?$", Pattern.MULTILINE);
 
     private final Cluster cluster;
+    private final HealthProbe probe;
     private @Nullable Set<String> reportedUp;
 
-    MemberHealth(Cluster cluster) {
+    MemberHealth(Cluster cluster, List<MemberInfo> members) {
+        this.probe = new HealthProbe(cluster, new ClientUrls(members));
         this.cluster = cluster;
     }
 
     boolean isUp(MemberInfo member) throws CommandFailure {
         boolean reached = false;
-        for (String url : member.clientUrls()) {
+        for (String url : probe.urls().ownFirst(member)) {
             try {
-                if (HealthJson.read(cluster.askOne(Endpoint.parse(url), HEALTH).body())) {
+                if (HealthJson.read(probe.ask(member, url).body())) {
                     return true;
                 }
                 reached = true;
-            } catch (MemberUnreachable | IllegalArgumentException _) {
+            } catch (MemberUnreachable | HealthProbe.WrongResponder | IllegalArgumentException _) {
                 // This says nothing about the member's health.
             } catch (IOException | MalformedBytesException _) {
-                reached = true;
+                reached |= !probe.urls().isShared(url);
             }
         }
         // An unhealthy or hung member may still have peer connections. One without URLs has not finished joining.

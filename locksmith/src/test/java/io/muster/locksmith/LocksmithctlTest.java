@@ -181,6 +181,37 @@ class LocksmithctlTest {
         }
     }
 
+    @Test
+    void anotherMemberAtItsUrlConfirmsNoMember() {
+        try (FaultProxy other = FaultProxy.start()) {
+            advertise(other.url(), "0");
+            other.answer("GET /health", 200, "{\"health\":\"true\"}", Map.of("X-Muster-Member", "a1"));
+            assertDown("two");
+
+            // etcd and release 0.3.0, with and without v2
+            other.answer("GET /health", 200, "{\"health\":\"true\"}");
+            other.answer("GET /v2/stats/self", 200, "{\"id\":\"a1\"}");
+            assertDown("two");
+            other.answer("GET /v2/stats/self", 404, "");
+            other.answer("GET /metrics", 200, "etcd_server_id{server_id=\"a1\"} 1\n");
+            assertDown("two");
+
+            other.answer("GET /metrics", 200, "etcd_server_id{server_id=\"b2\"} 1\n");
+            assertEquals(Told.silent(), run("lock"));
+        }
+    }
+
+    @Test
+    void aSharedUrlWithoutAnIdConfirmsNoMember() {
+        try (FaultProxy balancer = FaultProxy.start()) {
+            advertise(balancer.url(), "0");
+            member.answer("GET /v2/members", 200, """
+                    {"members":[{"id":"a1","name":"one","peerURLs":[],"clientURLs":["%1$s"]},
+                    {"id":"b2","name":"two","peerURLs":[],"clientURLs":["%1$s"]}]}""".formatted(balancer.url()));
+            assertDown("two");
+        }
+    }
+
     private void advertise(String secondUrl, String connected) {
         member.answer("GET /v2/members", 200, """
                 {"members":[{"id":"a1","name":"one","peerURLs":[],"clientURLs":["http://127.0.0.1:1"]},

@@ -100,8 +100,7 @@ record Joining(OwnMember own, List<String> given, Duration timeout) {
         own.progress().accept("checking the cluster");
         List<String> endpoints = own.others(given);
         if (endpoints.isEmpty()) {
-            throw new CommandFailed(
-                    "no member that this machine knows responds; name a client URL: node-agent join URL");
+            throw new CommandFailed(own.client().whyNoMember() + "; name a client URL: node-agent join URL");
         }
         try {
             var _ = own.client().roster(endpoints, 0);

@@ -117,7 +117,7 @@ record Leaving(OwnMember own, List<String> given, Duration timeout) {
         }
         endpoints.addAll(own.others(given));
         if (endpoints.isEmpty()) {
-            throw new CommandFailed("no member that this machine knows responds; name a client URL with --endpoints");
+            throw new CommandFailed(own.client().whyNoMember() + "; name a client URL with --endpoints");
         }
         return endpoints;
     }

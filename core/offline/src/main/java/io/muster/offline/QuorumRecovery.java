@@ -1,5 +1,6 @@
 package io.muster.offline;
 
+import io.muster.common.tls.TlsRefusal;
 import io.muster.common.tls.TlsSource;
 import io.muster.common.tls.UnusableTls;
 import io.muster.http.client.WebClient;
@@ -275,9 +276,14 @@ public final class QuorumRecovery implements AutoCloseable {
                 .filter(probe ->
                         !(probe instanceof PeerProbe.Responding) && probe.mayRun() && !assumeLost.contains(probe.url()))
                 .findFirst()
-                .map(probe -> "cannot tell whether a member runs at " + probe.describe()
-                        + ". Stop it, or pass this member's --peer-cert-file, --peer-key-file and --peer-trusted-ca-file, or its --cluster-secret-file. If it is not a member, pass --assume-lost "
-                        + probe.url());
+                .map(probe -> "cannot tell whether a member runs at " + probe.describe() + ". " + remedy(probe)
+                        + ". If it is not a member, pass --assume-lost " + probe.url());
+    }
+
+    private static String remedy(PeerProbe probe) {
+        return probe instanceof PeerProbe.RefusedByTls refused && refused.cause() instanceof TlsRefusal.OutsideValidity
+                ? "It has a certificate of this cluster's CA, so correct the clock or renew the certificate, and the quorum may return without a recovery. Otherwise stop it"
+                : "Stop it, or pass this member's --peer-cert-file, --peer-key-file and --peer-trusted-ca-file, or its --cluster-secret-file";
     }
 
     /// Keeps a copy of the unchanged directory, and returns its path.

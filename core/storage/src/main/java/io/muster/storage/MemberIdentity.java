@@ -115,6 +115,15 @@ public record MemberIdentity(
         return text.toString();
     }
 
+    /// The text may be sound, but needs another release.
+    static final class OtherRelease extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        OtherRelease(String message) {
+            super(message);
+        }
+    }
+
     /// Reads the text of [#toText].
     ///
     /// @throws IllegalArgumentException naming the line that is not understood
@@ -155,8 +164,8 @@ public record MemberIdentity(
         if (IntStream.rangeClosed(FORMAT_MIN, FORMAT_RAISED)
                 .mapToObj(Integer::toString)
                 .noneMatch(value::equals)) {
-            throw new IllegalArgumentException("format " + value
-                    + " was written by another release; this one reads formats up to " + FORMAT_RAISED);
+            throw new OtherRelease("format " + value + " was written by another release; this one reads formats up to "
+                    + FORMAT_RAISED);
         }
     }
 
@@ -164,7 +173,7 @@ public record MemberIdentity(
         return IntStream.rangeClosed(ClusterRecord.FIRST_VERSION, ClusterRecord.LATEST_VERSION)
                 .filter(version -> Integer.toString(version).equals(value))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("cluster version " + value
+                .orElseThrow(() -> new OtherRelease("cluster version " + value
                         + " needs a newer release of Muster; this one supports versions up to "
                         + ClusterRecord.LATEST_VERSION));
     }

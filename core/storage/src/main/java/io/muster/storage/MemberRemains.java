@@ -178,7 +178,9 @@ public final class MemberRemains {
                 return saved;
             }
         } catch (UnusableDataDir e) {
-            if (head == null || e.getCause() instanceof AccessDeniedException || isOfNewerRelease(e)) {
+            if (head == null
+                    || e.getCause() instanceof AccessDeniedException
+                    || e.getCause() instanceof MemberIdentity.OtherRelease) {
                 throw e;
             }
             return rebuiltIdentity(head);
@@ -188,10 +190,6 @@ public final class MemberRemains {
                     + file("identity") + " does not name; correct --data-dir or --wal-dir");
         }
         return rebuiltIdentity(head);
-    }
-
-    private static boolean isOfNewerRelease(UnusableDataDir fault) {
-        return String.valueOf(fault.getMessage()).matches("(?s).*(format|cluster version) \\d+ .* release.*");
     }
 
     private MemberIdentity rebuiltIdentity(LogRecord.Head head) {

@@ -4,6 +4,7 @@ import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
 import io.muster.client.MemberUnreachable;
 import io.muster.common.os.Reason;
+import io.muster.common.tls.TlsRefusal;
 import io.muster.etcdctl.v3.HolderClient;
 import io.muster.etcdctl.v3.Host;
 import io.muster.etcdctl.v3.Invocation;
@@ -67,7 +68,8 @@ record CertRevocation(Host host, V3Options options, CertificateName client, Enfo
                 }
             } catch (IOException e) {
                 errors.add(url + ": " + Reason.of(e));
-                result = e instanceof MemberUnreachable ? result : Confirmation.FAILED;
+                // A member that TLS keeps from this command runs, and may still serve others.
+                result = e instanceof MemberUnreachable && TlsRefusal.of(e).isEmpty() ? result : Confirmation.FAILED;
             }
         }
         host.printError("Warning: member " + member.hexId() + " (" + member.name() + ") has not confirmed: "

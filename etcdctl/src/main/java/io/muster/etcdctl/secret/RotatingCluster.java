@@ -8,6 +8,7 @@ import io.muster.common.secret.Rotation.Stage;
 import io.muster.common.secret.RotationFile;
 import io.muster.etcdctl.v3.HolderClient;
 import io.muster.etcdctl.v3.Invocation;
+import io.muster.keyspace.membership.ClientUrls;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.cluster.JoinProtocol;
 import io.muster.member.cluster.LeaveProtocol.Roster;
@@ -69,11 +70,10 @@ public final class RotatingCluster {
         Roster roster = read(client.post(RotationProtocol.MEMBERS, json(new RotationQuery(0))), Roster.class);
         List<Surveyed> found = new ArrayList<>();
         List<Unreached> failed = new ArrayList<>();
+        var urls = new ClientUrls(roster.members());
         for (MemberInfo member : roster.members()) {
             try {
-                found.add(new Surveyed(
-                        member,
-                        ask(member, RotationProtocol.REPORT, new RotationQuery(member.id()), RotationReport.class)));
+                found.add(report(member, urls));
             } catch (CommandFailure e) {
                 failed.add(new Unreached(member, e.lines()));
             }
@@ -185,6 +185,26 @@ public final class RotatingCluster {
 
     static CommandFailure failure(String message) {
         return Invocation.failure(ExitCode.BAD_ARGUMENTS, message);
+    }
+
+    // A step names no member, so the result keeps only the URL at which this one has responded.
+    private Surveyed report(MemberInfo member, ClientUrls urls) throws CommandFailure {
+        var query = new RotationQuery(member.id());
+        CommandFailure first = null;
+        for (String url : urls.ownFirst(member)) {
+            var there = new MemberInfo(member.id(), member.name(), member.peerUrls(), List.of(url), member.learner());
+            try {
+                if (url.startsWith("https://")) {
+                    return new Surveyed(there, ask(there, RotationProtocol.REPORT, query, RotationReport.class));
+                }
+            } catch (CommandFailure e) {
+                first = first == null ? e : first;
+            }
+        }
+        throw first != null
+                ? first
+                : failure("member " + member.hexId()
+                        + " advertises no https client URL; start it with the cluster secret, or remove it");
     }
 
     private boolean isNew(MemberInfo member) {

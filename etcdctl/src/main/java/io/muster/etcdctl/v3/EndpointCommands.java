@@ -30,7 +30,7 @@ final class EndpointCommands {
     private EndpointCommands() {}
 
     private interface Query<A> {
-        A ask(String endpoint) throws CommandFailure, CallFailure, InterruptedException;
+        A ask(String endpoint, V3Client client) throws CommandFailure, CallFailure, InterruptedException;
     }
 
     /// @param response null after an error
@@ -44,7 +44,7 @@ final class EndpointCommands {
     private record Healthy(boolean version34) {}
 
     static ExitCode health(Invocation run) throws CommandFailure, InterruptedException {
-        List<Result<Healthy>> results = askAll(run, endpoint -> check(run, endpoint));
+        List<Result<Healthy>> results = askAll(run, (endpoint, client) -> check(run, endpoint, client));
         Printer out = run.printer();
         if (out.format() == Format.SIMPLE) {
             for (Result<Healthy> result : results) {
@@ -74,9 +74,8 @@ final class EndpointCommands {
         return ExitCode.OK;
     }
 
-    private static Healthy check(Invocation run, String endpoint)
+    private static Healthy check(Invocation run, String endpoint, V3Client client)
             throws CommandFailure, CallFailure, InterruptedException {
-        V3Client client = run.client(endpoint);
         try {
             client.probe(
                     RangeRequest.newBuilder().setKey(GoText.bytes("health")).build(), RangeResponse.class);
@@ -123,9 +122,9 @@ final class EndpointCommands {
     }
 
     static ExitCode status(Invocation run) throws CommandFailure, InterruptedException {
-        List<Result<StatusResponse>> results = askAll(run, endpoint -> {
+        List<Result<StatusResponse>> results = askAll(run, (endpoint, client) -> {
             try {
-                return run.client(endpoint).probe(StatusRequest.getDefaultInstance(), StatusResponse.class);
+                return client.probe(StatusRequest.getDefaultInstance(), StatusResponse.class);
             } catch (CallFailure e) {
                 return HttpStatus.instead(e, run, List.of(endpoint), HttpStatus::status);
             }
@@ -148,8 +147,7 @@ final class EndpointCommands {
         var request = HashKVRequest.newBuilder()
                 .setRevision(run.line().number(StandardCommands.HASH_REV))
                 .build();
-        List<Result<HashKVResponse>> results =
-                askAll(run, endpoint -> run.client(endpoint).call(request, HashKVResponse.class));
+        List<Result<HashKVResponse>> results = askAll(run, (_, client) -> client.call(request, HashKVResponse.class));
         Printer out = run.printer();
         List<Map.Entry<String, HashKVResponse>> answered = answered(out, results, "hash");
         out.rows(
@@ -180,13 +178,14 @@ final class EndpointCommands {
                     "--data-dir is not supported; start the member, and name it with --endpoints");
         }
         ExitCode code = ExitCode.OK;
-        for (String endpoint : endpoints(run)) {
+        for (EndpointTarget target : endpoints(run)) {
+            String endpoint = target.url();
             try {
-                run.client(endpoint).call(DefragmentRequest.getDefaultInstance(), DefragmentResponse.class);
+                target.connect(run).call(DefragmentRequest.getDefaultInstance(), DefragmentResponse.class);
                 run.printer().line("Finished defragmenting etcd member[" + endpoint + "]");
                 run.printer().flush();
-            } catch (CallFailure e) {
-                run.printer().warn("Failed to defragment etcd member[" + endpoint + "] (" + e.text() + ")");
+            } catch (CommandFailure | CallFailure e) {
+                run.printer().warn("Failed to defragment etcd member[" + endpoint + "] (" + text(e) + ")");
                 code = ExitCode.BAD_ARGUMENTS;
             }
         }
@@ -215,10 +214,8 @@ final class EndpointCommands {
     private static <A> List<Result<A>> askAll(Invocation run, Query<A> query)
             throws CommandFailure, InterruptedException {
         List<FutureTask<Result<A>>> tasks = new ArrayList<>();
-        for (String endpoint : endpoints(run)) {
-            // An invalid URL or TLS file ends the command.
-            var _ = run.client(endpoint);
-            tasks.add(new FutureTask<>(() -> ask(query, endpoint)));
+        for (EndpointTarget target : endpoints(run)) {
+            tasks.add(new FutureTask<>(() -> ask(run, query, target)));
         }
         tasks.forEach(task -> Thread.ofPlatform().daemon().start(task));
         List<Result<A>> results = new ArrayList<>();
@@ -232,30 +229,45 @@ final class EndpointCommands {
         return results;
     }
 
-    private static <A> Result<A> ask(Query<A> query, String endpoint) throws InterruptedException {
+    private static <A> Result<A> ask(Invocation run, Query<A> query, EndpointTarget target)
+            throws InterruptedException {
+        String endpoint = target.url();
         long start = System.nanoTime();
         try {
-            return new Result<>(endpoint, query.ask(endpoint), "", System.nanoTime() - start);
+            return new Result<>(endpoint, query.ask(endpoint, target.connect(run)), "", System.nanoTime() - start);
         } catch (CommandFailure | CallFailure e) {
-            String error = String.valueOf(e.getMessage()).replaceFirst("^Error: ", "");
-            return new Result<>(endpoint, null, error, System.nanoTime() - start);
+            return new Result<>(endpoint, null, text(e), System.nanoTime() - start);
         }
     }
 
-    private static List<String> endpoints(Invocation run) throws CommandFailure, InterruptedException {
+    private static String text(Exception failure) {
+        return String.valueOf(failure.getMessage()).replaceFirst("^Error: ", "");
+    }
+
+    private static List<EndpointTarget> endpoints(Invocation run) throws CommandFailure, InterruptedException {
+        List<EndpointTarget> targets = selected(run);
+        for (EndpointTarget target : targets) {
+            // An invalid URL or TLS file ends the command.
+            var _ = run.client(target.url());
+        }
+        return targets;
+    }
+
+    private static List<EndpointTarget> selected(Invocation run) throws CommandFailure, InterruptedException {
         if (!run.words().isEmpty()) {
             throw Invocation.usage(
                     "unexpected argument '" + run.words().getFirst() + "'; name members with --endpoints");
         }
         if (!run.line().isSet(StandardCommands.CLUSTER)) {
-            return run.options().endpoints();
+            return run.options().endpoints().stream()
+                    .<EndpointTarget>map(EndpointTarget.Given::new)
+                    .toList();
         }
         try {
-            List<String> urls = MembershipCommands.members(run, false).getMembersList().stream()
-                    .flatMap(member -> member.getClientURLsList().stream())
-                    .toList();
-            requireNo(urls.isEmpty() ? "no member has published a client URL" : "");
-            return urls;
+            List<EndpointTarget> targets = EndpointTarget.of(MembershipCommands.infos(
+                    MembershipCommands.members(run, false).getMembersList()));
+            requireNo(targets.isEmpty() ? "no member has published a client URL" : "");
+            return targets;
         } catch (CallFailure e) {
             throw Invocation.failure(
                     ExitCode.BAD_ARGUMENTS, "failed to fetch endpoints from etcd cluster member list: " + e.text());

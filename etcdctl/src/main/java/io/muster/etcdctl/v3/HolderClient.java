@@ -58,17 +58,9 @@ public final class HolderClient {
             throw failure("the member list is malformed: " + e.getMessage());
         }
         try (V3Client client = new V3Client(options, urls)) {
-            return client
-                    .call(MemberListRequest.getDefaultInstance(), MemberListResponse.class)
-                    .getMembersList()
-                    .stream()
-                    .map(member -> new MemberInfo(
-                            member.getID(),
-                            member.getName(),
-                            member.getPeerURLsList(),
-                            member.getClientURLsList(),
-                            member.getIsLearner()))
-                    .toList();
+            return MembershipCommands.infos(
+                    client.call(MemberListRequest.getDefaultInstance(), MemberListResponse.class)
+                            .getMembersList());
         } catch (CallFailure e) {
             throw e.asFailure();
         }
@@ -79,14 +71,9 @@ public final class HolderClient {
         return post(memberUrls(), path, json);
     }
 
-    /// The same for one member, at its advertised client URLs.
+    /// The same for one member, which must have an https client URL.
     public byte[] post(MemberInfo member, String path, byte[] json) throws CommandFailure {
-        List<String> urls = secure(member.clientUrls());
-        if (urls.isEmpty()) {
-            throw failure("member " + member.hexId()
-                    + " advertises no https client URL; start it with the cluster secret, or remove it");
-        }
-        return post(urls, path, json);
+        return post(secure(member.clientUrls()), path, json);
     }
 
     private byte[] post(List<String> urls, String path, byte[] json) throws CommandFailure {

@@ -16,6 +16,7 @@ import io.muster.keyspace.wire.HealthJson;
 import io.muster.keyspace.wire.Json;
 import io.muster.keyspace.wire.MalformedBytesException;
 import io.muster.keyspace.wire.MembersJson;
+import io.muster.keyspace.wire.SelfStatsJson;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -88,6 +89,18 @@ record HttpStatus(Cluster cluster, Duration timeout) {
                 .setRaftAppliedIndex(index)
                 .addAllErrors(leader == 0 ? List.of(CallFailure.NO_LEADER) : List.of())
                 .build();
+    }
+
+    /// The ID of the responding member; 0 if it does not tell.
+    long memberId() throws CommandFailure, InterruptedException {
+        HttpResponse response = ask("/v2/stats/self");
+        try {
+            return response.status() == 200
+                    ? number(SelfStatsJson.memberId(response.body()).orElse(""), 16)
+                    : 0;
+        } catch (MalformedBytesException _) {
+            return 0;
+        }
     }
 
     private boolean hasV2Auth() throws InterruptedException {

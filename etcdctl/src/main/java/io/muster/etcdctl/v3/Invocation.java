@@ -5,6 +5,7 @@ import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
 import io.muster.common.flags.Arguments;
 import io.muster.etcdctl.v3.Printer.Format;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ public final class Invocation implements AutoCloseable {
     private final Host host;
     private final Printer printer;
     private final Map<List<String>, V3Client> clients = new HashMap<>();
+    private final List<V3Client> separate = new ArrayList<>();
     private @Nullable V3Options options;
 
     /// @param typed the line without the command's name
@@ -86,8 +88,17 @@ public final class Invocation implements AutoCloseable {
         return client(List.of(endpoint));
     }
 
+    /// A client for one endpoint with a connection of its own.
+    synchronized V3Client separateClient(String endpoint) throws CommandFailure {
+        separate.add(new V3Client(options(), List.of(endpoint)));
+        return separate.getLast();
+    }
+
     @Override
     public synchronized void close() {
+        for (V3Client client : separate) {
+            client.close();
+        }
         for (V3Client client : clients.values()) {
             client.close();
         }

@@ -22,6 +22,7 @@ import io.muster.grpc.v3.MoveLeaderResponse;
 import io.muster.grpc.v3.ResponseHeader;
 import io.muster.grpc.v3.StatusRequest;
 import io.muster.grpc.v3.StatusResponse;
+import io.muster.keyspace.membership.MemberInfo;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -196,5 +197,16 @@ final class MembershipCommands {
         member.getClientURLsList().forEach(url -> out.quoted("ClientURL", url));
         out.field("IsLearner", member.getIsLearner());
         out.line("");
+    }
+
+    static List<MemberInfo> infos(List<Member> members) {
+        return members.stream()
+                .map(member -> new MemberInfo(
+                        member.getID(),
+                        member.getName(),
+                        member.getPeerURLsList(),
+                        member.getClientURLsList(),
+                        member.getIsLearner()))
+                .toList();
     }
 }

@@ -12,6 +12,8 @@ import io.muster.grpc.v3.MemberListRequest;
 import io.muster.grpc.v3.MemberListResponse;
 import io.muster.grpc.v3.StatusRequest;
 import io.muster.grpc.v3.StatusResponse;
+import io.muster.keyspace.membership.ClientUrls;
+import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.ApiUse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,16 +78,17 @@ record V2Closure(Invocation run, List<Member> members, boolean lacksV2) {
     private V2Report askMembers() throws CommandFailure {
         List<String> open = new ArrayList<>();
         List<String> unchecked = new ArrayList<>(members.isEmpty() ? List.of("any member") : List.of());
-        for (Member member : members) {
+        var listed = new ClientUrls(MembershipCommands.infos(members));
+        for (MemberInfo member : listed.members()) {
             // A single member is also behind the endpoints. One without a name has never started.
             List<String> urls =
                     new ArrayList<>(members.size() == 1 ? run.options().endpoints() : List.of());
-            urls.addAll(member.getClientURLsList());
-            Optional<Boolean> isOpen = member.getName().isEmpty() ? Optional.of(false) : isOpen(urls);
+            urls.addAll(listed.mostSpecific(member));
+            Optional<Boolean> isOpen = member.name().isEmpty() ? Optional.of(false) : isOpen(urls);
             if (isOpen.isEmpty()) {
-                unchecked.add(member.getName());
+                unchecked.add(member.name());
             } else if (isOpen.get()) {
-                open.add(member.getName());
+                open.add(member.name());
             }
         }
         return new V2Report(open, unchecked);

@@ -85,7 +85,7 @@ public final class V3Program {
             return found.isKnown() && (onlyV3 || found.path().equals("member list"));
         } catch (BadFlag e) {
             // The v3 error is the useful one if the fault lies elsewhere.
-            return found.isKnown() && onlyV3 && isUnknown(rejected) && named(flags, option.name()) != null;
+            return found.isKnown() && onlyV3 && rejected.isUnknown() && named(flags, option.name()) != null;
         }
     }
 
@@ -170,11 +170,9 @@ public final class V3Program {
     }
 
     static String describe(BadFlag fault) {
-        return isUnknown(fault) ? "unknown flag: " + fault.word().split("=", 2)[0] : String.valueOf(fault.getMessage());
-    }
-
-    private static boolean isUnknown(BadFlag fault) {
-        return String.valueOf(fault.getMessage()).startsWith("unknown option");
+        return fault.isUnknown()
+                ? "unknown flag: " + fault.word().split("=", 2)[0]
+                : String.valueOf(fault.getMessage());
     }
 
     static String variable(Flag flag) {

@@ -1,23 +1,18 @@
 package io.muster.keyspace.server;
 
+import io.muster.common.tls.TlsRefusal;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.cluster.BootstrapHttp;
+import io.muster.member.cluster.PeerProbe;
 import io.muster.member.cluster.RunningCluster;
 import io.muster.storage.MemberIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -29,7 +24,7 @@ final class NewHistoryCheck {
     private static final Duration BOOT_TIME = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    private record Peer(long id, List<String> urls, RunningCluster cluster) {}
+    private record Peer(long id, String url, RunningCluster cluster) {}
 
     private NewHistoryCheck() {}
 
@@ -56,13 +51,13 @@ final class NewHistoryCheck {
 
     private static void refuseForcedStart(MemberIdentity identity, ClientTls tls, Consumer<String> log)
             throws StartFailure, InterruptedException {
-        List<String> failures = new CopyOnWriteArrayList<>();
-        List<Peer> running = running(identity, tls, log.andThen(failures::add));
+        List<PeerProbe> probes = probe(identity, tls, log);
+        List<Peer> running = running(identity, probes);
         String refused = "--force-new-cluster refused: cluster " + Long.toHexString(identity.clusterId());
-        for (String failure : failures) {
-            // With other certificates, the flag works as in etcd.
-            if (failure.contains("cluster secret") || (!tls.secrets().isEmpty() && failure.contains("TLS: "))) {
-                throw new StartFailure(refused + " may still run: " + failure
+        boolean hasSecret = !tls.secrets().isEmpty();
+        for (PeerProbe probe : probes) {
+            if (probe instanceof PeerProbe.RefusedByTls found && mayHideCluster(found.cause(), hasSecret)) {
+                throw new StartFailure(refused + " may still run: " + found.describe()
                         + ". If that server is no member, stop it, or use etcdctl recover --assume-lost");
             }
         }
@@ -82,6 +77,14 @@ final class NewHistoryCheck {
         }
     }
 
+    // A copy for a drill has other certificates, with which the flag works as in etcd. A certificate that fails only
+    // by its dates comes from this cluster's CA.
+    private static boolean mayHideCluster(TlsRefusal cause, boolean hasSecret) {
+        return hasSecret
+                || cause instanceof TlsRefusal.OutsideValidity
+                || (cause instanceof TlsRefusal.UnknownCa ca && ca.derived());
+    }
+
     // The data directory's list of members does not mark learners, but the running members do.
     private static boolean haveQuorum(MemberIdentity identity, List<Peer> running) {
         List<Long> voters = identity.members().stream()
@@ -91,7 +94,11 @@ final class NewHistoryCheck {
                         .filter(MemberInfo::learner)
                         .isPresent()))
                 .toList();
-        long others = running.stream().map(Peer::id).filter(voters::contains).count();
+        long others = running.stream()
+                .map(Peer::id)
+                .distinct()
+                .filter(id -> id != identity.memberId() && voters.contains(id))
+                .count();
         return others > 0 && 2 * (others + (voters.contains(identity.memberId()) ? 1 : 0)) > voters.size();
     }
 
@@ -100,7 +107,7 @@ final class NewHistoryCheck {
     ///
     /// @throws StartFailure when this member has already run in such a cluster
     static void ofRestore(MemberIdentity identity, ClientTls tls) throws StartFailure, InterruptedException {
-        List<Peer> running = running(identity, tls, LOG::info).stream()
+        List<Peer> running = running(identity, probe(identity, tls, LOG::info)).stream()
                 .filter(peer -> peer.cluster()
                         .member(identity.memberId())
                         .map(self -> peer.cluster().version() == ClusterRecord.FIRST_VERSION && hasStarted(self))
@@ -115,36 +122,43 @@ final class NewHistoryCheck {
         }
     }
 
-    // All are asked at once, because each silent member takes the whole timeout.
-    private static List<Peer> running(MemberIdentity identity, ClientTls tls, Consumer<String> log)
+    private static List<PeerProbe> probe(MemberIdentity identity, ClientTls tls, Consumer<String> log)
             throws InterruptedException {
-        try (WebClient http = BootstrapHttp.toPeers(tls);
-                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Callable<Optional<Peer>>> requests = identity.members().stream()
-                    .filter(member -> member.id() != identity.memberId())
-                    .<Callable<Optional<Peer>>>map(member -> () -> ask(http, member, identity.clusterId(), log))
-                    .toList();
-            List<Peer> running = new ArrayList<>();
-            for (Future<Optional<Peer>> response : threads.invokeAll(requests)) {
-                response.get().ifPresent(running::add);
-            }
-            return running;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("cannot ask the other members", e);
+        try (WebClient http = BootstrapHttp.toPeers(tls)) {
+            List<PeerProbe> probes = PeerProbe.all(http, others(identity));
+            probes.stream()
+                    .filter(probe -> !(probe instanceof PeerProbe.Responding))
+                    .forEach(probe -> log.accept("could not get cluster response from " + probe.describe()));
+            return probes;
         }
     }
 
-    // A member that has lost its disk responds too, but knows of no started member.
-    private static Optional<Peer> ask(WebClient http, MemberInfo member, long clusterId, Consumer<String> log)
-            throws InterruptedException {
-        return RunningCluster.askTwice(http, member.peerUrls(), log)
-                .filter(cluster -> cluster.clusterId() == clusterId)
-                .filter(RunningCluster::hasStarted)
-                .map(cluster -> new Peer(member.id(), member.peerUrls(), cluster));
+    // Members may have swapped addresses, so the URL identifies only one that does not send its ID. A member that has
+    // lost its disk responds too, but knows of no started member.
+    private static List<Peer> running(MemberIdentity identity, List<PeerProbe> probes) {
+        List<Peer> running = new ArrayList<>();
+        for (MemberInfo member : others(identity)) {
+            for (PeerProbe.Responding found : PeerProbe.responding(probes)) {
+                RunningCluster cluster = found.cluster();
+                if (member.peerUrls().contains(found.url())
+                        && cluster.clusterId() == identity.clusterId()
+                        && cluster.hasStarted()) {
+                    running.add(
+                            new Peer(cluster.memberId() == 0 ? member.id() : cluster.memberId(), found.url(), cluster));
+                }
+            }
+        }
+        return running;
+    }
+
+    private static List<MemberInfo> others(MemberIdentity identity) {
+        return identity.members().stream()
+                .filter(member -> member.id() != identity.memberId())
+                .toList();
     }
 
     private static String describe(List<Peer> peers) {
-        return peers.stream().map(peer -> String.join(",", peer.urls())).collect(Collectors.joining(" and "));
+        return peers.stream().map(Peer::url).collect(Collectors.joining(" and "));
     }
 
     private static boolean hasStarted(MemberInfo member) {

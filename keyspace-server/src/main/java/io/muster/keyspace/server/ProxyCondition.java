@@ -53,6 +53,8 @@ record ProxyCondition(ServerConfig config, ClusterFile file, List<String> known,
         for (MemberInfo voter : voters) {
             if (RunningCluster.ask(http, voter.peerUrls(), _ -> {})
                     .filter(found -> found.clusterId() == cluster.clusterId())
+                    // etcd and releases before 0.3.0 send no ID.
+                    .filter(found -> found.memberId() == 0 || found.memberId() == voter.id())
                     .isPresent()) {
                 running.add(voter);
             }

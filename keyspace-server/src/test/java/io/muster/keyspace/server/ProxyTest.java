@@ -19,6 +19,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -150,6 +151,28 @@ class ProxyTest {
 
             assertEquals(201, servers.put(proxy, "/a", "1"));
         }
+    }
+
+    @Test
+    void avoidsAnotherClusterAtTheAddressesOfALostMember() throws Exception {
+        List<Place> own = Stream.of("a", "b", "c")
+                .map(servers::place)
+                .sorted(Comparator.comparing(Place::peerUrl))
+                .toList();
+        String initial = "--initial-cluster="
+                + String.join(",", own.stream().map(Place::listed).toList());
+        Place lost = own.getFirst();
+        KeyspaceServer first = servers.start(lost, initial);
+        servers.start(own.get(1), initial);
+        servers.start(own.get(2), initial);
+        servers.startProxy(proxy, "--proxy=on", "--proxy-refresh-interval=100", initial);
+        eventually("all endpoints", yes(() -> endpoints().split("http://", -1).length == 4));
+
+        first.close();
+        servers.start(lost.withData(root.resolve("stranger")), "--initial-cluster=" + lost.listed());
+
+        eventually("the other two", yes(() -> endpoints().split("http://", -1).length == 3));
+        assertFalse(endpoints().contains(lost.clientUrl()), endpoints());
     }
 
     @Test

@@ -48,6 +48,7 @@ final class StatusApi {
     }
 
     private void health(Context context) {
+        context.header(HealthJson.MEMBER_HEADER, Long.toHexString(member.id()));
         if ("true".equals(context.queryParam("serializable"))) {
             context.future(() -> quorum.v3Loaded().get().thenRun(() -> answerHealth(context, true)));
         } else {

@@ -5,6 +5,10 @@ import java.util.List;
 
 /// The client URLs of a cluster's members. One that several advertise, such as a load balancer's, identifies none.
 public record ClientUrls(List<MemberInfo> members) {
+    /// Why a response without an ID does not count.
+    public static final String ANONYMOUS =
+            "several members advertise this URL, and the response does not show which one sent it";
+
     // A balancer that chooses at random misses a given member in all of them about once in 3,000 times.
     private static final int ATTEMPTS_PER_MEMBER = 8;
 
@@ -39,6 +43,12 @@ public record ClientUrls(List<MemberInfo> members) {
     /// How many connections to a URL to try while other members respond there.
     public int attempts(MemberInfo member, String url) {
         return isShared(url) && mostSpecific(member).contains(url) ? ATTEMPTS_PER_MEMBER * advertisers(url) : 1;
+    }
+
+    /// Why the response of another member does not count.
+    public static String otherResponder(String responder, MemberInfo expected) {
+        return "member " + responder.replaceAll("\\p{Cc}", " ") + " responds there instead of member "
+                + expected.hexId();
     }
 
     private int advertisers(String url) {

@@ -5,6 +5,9 @@ import java.util.Optional;
 
 /// The body of `/health`.
 public final class HealthJson {
+    /// The header with the hexadecimal ID of the responding member; absent from etcd and releases up to 0.3.0.
+    public static final String MEMBER_HEADER = "x-muster-member";
+
     private HealthJson() {}
 
     /// A body that reports a problem. Empty texts are omitted.

@@ -24,8 +24,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// The requests of [LeaveProtocol], with the certificates of a server on this machine.
 public final class MembershipClient implements AutoCloseable {
@@ -34,6 +36,7 @@ public final class MembershipClient implements AutoCloseable {
 
     private final ServerConfig config;
     private final JoinClient client;
+    private final Set<String> refusals = new LinkedHashSet<>();
 
     /// No endpoint has carried out a request.
     public static final class RequestRefused extends Exception {
@@ -86,6 +89,13 @@ public final class MembershipClient implements AutoCloseable {
         return clientUrls(published.members(), published.clusterId(), 0);
     }
 
+    /// Why no member's client URL was found.
+    public String whyNoMember() {
+        return refusals.isEmpty()
+                ? "no member that this machine knows responds"
+                : "TLS keeps this machine from servers that run at the members' peer URLs " + refusals;
+    }
+
     /// See [CloneCheck#objection].
     public Optional<String> cloneObjection(MemberIdentity own) throws StartFailure, InterruptedException {
         return CloneCheck.objection(config, own, toPeers());
@@ -94,7 +104,12 @@ public final class MembershipClient implements AutoCloseable {
     private List<String> clientUrls(List<MemberInfo> peers, long clusterId, long self)
             throws StartFailure, InterruptedException {
         try (WebClient http = BootstrapHttp.toPeers(toPeers())) {
-            return PeerProbe.responding(PeerProbe.all(http, peers)).stream()
+            List<PeerProbe> probes = PeerProbe.all(http, peers);
+            refusals.addAll(probes.stream()
+                    .filter(PeerProbe.RefusedByTls.class::isInstance)
+                    .map(PeerProbe::describe)
+                    .toList());
+            return PeerProbe.responding(probes).stream()
                     .map(PeerProbe.Responding::cluster)
                     .filter(cluster -> clusterId == 0 || cluster.clusterId() == clusterId)
                     .flatMap(cluster -> cluster.members().stream())

@@ -7,6 +7,7 @@ import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.condition.JobStatus;
+import io.muster.keyspace.membership.ClientUrls;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.cluster.BootstrapHttp;
@@ -25,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +63,8 @@ public final class ClusterEndpoints implements AutoCloseable {
     private final JobStatus saving;
     private final Thread thread;
     private volatile List<String> clientUrls = List.of();
+    private volatile List<String> foreignUrls = List.of();
+    private @Nullable RunningCluster last;
     private List<String> peerUrls;
     private long hintsDue = System.nanoTime();
     private boolean responded;
@@ -107,13 +111,16 @@ public final class ClusterEndpoints implements AutoCloseable {
     }
 
     List<String> all() {
-        return clientUrls;
+        List<String> other = foreignUrls;
+        return other.isEmpty()
+                ? clientUrls
+                : clientUrls.stream().filter(url -> !other.contains(url)).toList();
     }
 
     /// The endpoints without a recent failure, in the order in which to try them.
     List<String> available() {
         long now = System.nanoTime();
-        return clientUrls.stream().filter(url -> !hasFailed(url, now)).toList();
+        return all().stream().filter(url -> !hasFailed(url, now)).toList();
     }
 
     /// Records that an endpoint could not be reached or broke off its response.
@@ -150,6 +157,7 @@ public final class ClusterEndpoints implements AutoCloseable {
                 hurry.drainPermits();
                 try {
                     look();
+                    findForeignUrls();
                 } catch (RuntimeException e) {
                     LOG.warn("cannot refresh the endpoints; continuing with {}: {}", clientUrls, Reason.of(e));
                     refreshing.failed(
@@ -184,6 +192,10 @@ public final class ClusterEndpoints implements AutoCloseable {
             return;
         }
         refreshing.succeeded();
+        if (last != null && last.clusterId() != cluster.get().clusterId()) {
+            foreignUrls = List.of();
+        }
+        last = cluster.get();
         modes.accept(cluster.get().mode());
         // A member that has just restarted lists no client URLs until it has applied its log.
         if (!clientUrls.isEmpty() && urls(cluster.get(), MemberInfo::clientUrls).isEmpty()) {
@@ -203,11 +215,41 @@ public final class ClusterEndpoints implements AutoCloseable {
         remember(urls(cluster.get(), MemberInfo::peerUrls));
     }
 
+    // A member that is down stays listed, and writes must not reach another cluster that has its addresses now.
+    private void findForeignUrls() throws InterruptedException {
+        RunningCluster own = last;
+        if (own == null || own.members().size() == 1) {
+            foreignUrls = List.of();
+            return;
+        }
+        List<String> found = new ArrayList<>();
+        try (WebClient http = BootstrapHttp.toPeers(tls)) {
+            for (MemberInfo member : own.members()) {
+                RunningCluster.ask(http, member.peerUrls(), LOG::debug)
+                        .filter(other -> other.clusterId() != own.clusterId())
+                        .ifPresent(_ -> found.addAll(member.clientUrls()));
+            }
+        }
+        found.removeIf(new ClientUrls(own.members())::isShared);
+        if (!found.isEmpty() && !found.equals(foreignUrls)) {
+            LOG.warn("not using the endpoints {}: another cluster responds at their members' peer URLs", found);
+        }
+        foreignUrls = List.copyOf(found);
+    }
+
     // The address of a replaced member may have been given to a machine of another cluster.
     private Optional<RunningCluster> askAt(WebClient http, Set<String> urls) throws InterruptedException {
+        Optional<RunningCluster> successor = Optional.empty();
         for (String url : urls) {
             Optional<RunningCluster> found = RunningCluster.ask(http, List.of(url), LOG::info);
             if (found.isEmpty()) {
+                continue;
+            }
+            // Without a token's confirmation, another cluster is followed once none of the previous one responds.
+            if (clusterId == 0
+                    && last != null
+                    && last.clusterId() != found.get().clusterId()) {
+                successor = successor.or(() -> found);
                 continue;
             }
             if (clusterId == 0 || found.get().clusterId() == clusterId) {
@@ -223,7 +265,7 @@ public final class ClusterEndpoints implements AutoCloseable {
             clientUrls =
                     clientUrls.stream().filter(own -> !foreign.contains(own)).toList();
         }
-        return Optional.empty();
+        return successor;
     }
 
     // The cluster may publish its addresses later, or never.

@@ -219,9 +219,15 @@ public final class Arguments {
     /// A flag that is unknown or has an invalid value.
     public static final class BadFlag extends Exception {
         private final String word;
+        private final boolean unknown;
 
         public BadFlag(String word, String message) {
+            this(word, message, false);
+        }
+
+        private BadFlag(String word, String message, boolean unknown) {
             super(message);
+            this.unknown = unknown;
             this.word = word;
         }
 
@@ -229,7 +235,13 @@ public final class Arguments {
             return new BadFlag(
                     word,
                     "unknown option " + word + "; those for all commands stand before the command, and -- before a"
-                            + " value that begins with a dash");
+                            + " value that begins with a dash",
+                    true);
+        }
+
+        /// Whether there is no such flag.
+        public boolean isUnknown() {
+            return unknown;
         }
 
         /// The flag as it was given.
