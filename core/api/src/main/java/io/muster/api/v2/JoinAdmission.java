@@ -19,55 +19,107 @@ import io.muster.member.cluster.JoinProtocol.JoinOrder;
 import io.muster.member.cluster.JoinProtocol.JoinPlan;
 import io.muster.member.cluster.JoinRules;
 import io.muster.member.peer.MemberFigures;
-import io.muster.member.peer.Vitals;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
-/// The cluster's side of `--join`. Its methods block.
+/// The cluster's side of `--join`. It never blocks, so that the simulator can run it. A refusal fails the future with
+/// a [Denial].
 ///
 /// No join can cost the quorum: a replaced member is unreachable, and a new one has no vote until it has caught up.
 ///
+/// @param quorum checks that the member has a quorum, and brings it up to date
 /// @param admissions proposes an admission on behalf of the caller
-record JoinAdmission(MemberView member, RefusedNamesakes namesakes, Function<Admission, CommandOutcome> admissions) {
+/// @param executor keeps the work off the member's own threads
+record JoinAdmission(
+        MemberView member,
+        RefusedNamesakes namesakes,
+        Supplier<CompletableFuture<Boolean>> quorum,
+        Function<Admission, CompletableFuture<CommandOutcome>> admissions,
+        Executor executor) {
 
     private record Planned(JoinPlan plan, Admission admission) {}
 
-    JoinPlan plan(Candidate candidate) throws Denial {
+    CompletableFuture<JoinPlan> plan(Candidate candidate) {
         return prepare(new Applicant(candidate), rules -> rules.place(candidate))
-                .plan();
+                .thenApply(Planned::plan);
     }
 
-    JoinPlan plan(Applicant applicant) throws Denial {
-        return prepare(applicant, rules -> rules.place(applicant)).plan();
+    CompletableFuture<JoinPlan> plan(Applicant applicant) {
+        return prepare(applicant, rules -> rules.place(applicant)).thenApply(Planned::plan);
     }
 
-    Admitted commit(JoinOrder order) throws Denial {
-        return commit(prepare(new Applicant(order.candidate()), rules -> rules.place(order.candidate())), order.plan());
+    CompletableFuture<Admitted> commit(JoinOrder order) {
+        return prepare(new Applicant(order.candidate()), rules -> rules.place(order.candidate()))
+                .thenCompose(planned -> commit(planned, order.plan()));
     }
 
-    Admitted commit(AutoOrder order) throws Denial {
-        return commit(prepare(order.applicant(), rules -> rules.place(order.applicant())), order.plan());
+    CompletableFuture<Admitted> commit(AutoOrder order) {
+        return prepare(order.applicant(), rules -> rules.place(order.applicant()))
+                .thenCompose(planned -> commit(planned, order.plan()));
     }
 
-    private Planned prepare(Applicant applicant, Function<JoinRules, JoinOffer> offer) throws Denial {
+    private CompletableFuture<Planned> prepare(Applicant applicant, Function<JoinRules, JoinOffer> offer) {
         Optional<String> objection = member.objectionTo(applicant.candidate().peerUrls());
         if (objection.isPresent()) {
-            throw new Denial(400, objection.get());
+            return CompletableFuture.failedFuture(denial(400, objection.get()));
         }
+        return quorum.get()
+                .thenComposeAsync(
+                        agrees -> {
+                            if (!agrees) {
+                                throw denial(
+                                        503,
+                                        "it has no quorum; start the other members or, if they are permanently lost, run etcdctl recover on a survivor");
+                            }
+                            List<MemberInfo> members = member.members();
+                            JoinRules rules = member.joinRules();
+                            CompletableFuture<Void> checked = CompletableFuture.allOf();
+                            for (MemberInfo match : rules.matching(applicant)) {
+                                checked =
+                                        checked.thenCompose(_ -> requireStopped(match, applicant.candidate(), members));
+                            }
+                            return checked.thenApply(_ -> {
+                                namesakes.remove(applicant.candidate());
+                                return planned(offer.apply(rules), members);
+                            });
+                        },
+                        executor);
+    }
 
-        Candidate candidate = applicant.candidate();
-        if (!new QuorumProbe(member).agrees().join()) {
-            throw new Denial(
-                    503,
-                    "it has no quorum; start the other members or, if they are permanently lost, run etcdctl recover on a survivor");
+    private Planned planned(JoinOffer offer, List<MemberInfo> members) {
+        return switch (offer) {
+            case JoinOffer.Open(Admission admission, long suspect) ->
+                new Planned(new JoinPlan(member.clusterId(), member.history(), suspect, members), admission);
+            case JoinOffer.Busy(String reason) -> throw denial(503, reason);
+            case JoinOffer.Conflict(String reason) -> throw denial(409, reason);
+            case JoinOffer.Full(String reason) -> throw denial(JoinProtocol.NO_PLACE, reason);
+        };
+    }
+
+    private CompletableFuture<Admitted> commit(Planned planned, JoinPlan ordered) {
+        if (!planned.plan().hasEffectOf(ordered)) {
+            throw denial(503, "the members have changed meanwhile");
         }
-        List<MemberInfo> members = member.members();
-        JoinRules rules = member.joinRules();
-        for (MemberInfo match : rules.matching(applicant)) {
-            if (isLive(match, members)) {
+        return admissions
+                .apply(planned.admission())
+                .thenApplyAsync(
+                        outcome -> {
+                            requireAdmitted(outcome);
+                            return new Admitted(planned.admission().member().id(), member.members());
+                        },
+                        executor);
+    }
+
+    private CompletableFuture<Void> requireStopped(MemberInfo match, Candidate candidate, List<MemberInfo> members) {
+        return isLive(match, members).thenAccept(live -> {
+            if (live) {
                 namesakes.add(candidate, match);
-                throw new Denial(
+                throw denial(
                         409,
                         "member " + match.hexId() + " at " + String.join(",", match.peerUrls())
                                 + " is running, and has "
@@ -77,54 +129,40 @@ record JoinAdmission(MemberView member, RefusedNamesakes namesakes, Function<Adm
                                                 + "; choose another --name (on a cloned machine: another /etc/machine-id)")
                                 + ", or stop that member if this one is to replace it");
             }
-        }
-        namesakes.remove(candidate);
-        return switch (offer.apply(rules)) {
-            case JoinOffer.Open(Admission admission, long suspect) ->
-                new Planned(new JoinPlan(member.clusterId(), member.history(), suspect, members), admission);
-            case JoinOffer.Busy(String reason) -> throw new Denial(503, reason);
-            case JoinOffer.Conflict(String reason) -> throw new Denial(409, reason);
-            case JoinOffer.Full(String reason) -> throw new Denial(JoinProtocol.NO_PLACE, reason);
-        };
-    }
-
-    private Admitted commit(Planned planned, JoinPlan ordered) throws Denial {
-        if (!planned.plan().hasEffectOf(ordered)) {
-            throw new Denial(503, "the members have changed meanwhile");
-        }
-        admit(planned.admission());
-        return new Admitted(planned.admission().member().id(), member.members());
+        });
     }
 
     // It may be cut off from this member only.
-    private boolean isLive(MemberInfo suspect, List<MemberInfo> members) throws Denial {
-        if (suspect.id() == member.id() || member.isConnected(suspect.id())) {
-            return true;
-        }
+    private CompletableFuture<Boolean> isLive(MemberInfo suspect, List<MemberInfo> members) {
+        var live = CompletableFuture.completedFuture(suspect.id() == member.id() || member.isConnected(suspect.id()));
         for (MemberInfo witness : members) {
-            if (witness.id() != member.id() && member.isConnected(witness.id())) {
-                Vitals vitals = member.figures(witness)
-                        .join()
-                        .map(MemberFigures::vitals)
-                        .orElseThrow(() -> new Denial(
-                                503,
-                                "member " + witness.hexId() + " has not confirmed that member " + suspect.hexId()
-                                        + " is unreachable; if it runs an earlier release, upgrade it"));
-                if (vitals.connected().contains(suspect.id())) {
-                    return true;
-                }
-            }
+            live = live.thenCompose(known -> known || witness.id() == member.id() || !member.isConnected(witness.id())
+                    ? CompletableFuture.completedFuture(known)
+                    : reaches(witness, suspect));
         }
-        return false;
+        return live;
     }
 
-    private void admit(Admission admission) throws Denial {
-        CommandOutcome outcome = admissions.apply(admission);
+    private CompletableFuture<Boolean> reaches(MemberInfo witness, MemberInfo suspect) {
+        return member.figures(witness)
+                .thenApplyAsync(
+                        figures -> figures.map(MemberFigures::vitals)
+                                .orElseThrow(() -> denial(
+                                        503,
+                                        "member " + witness.hexId() + " has not confirmed that member "
+                                                + suspect.hexId()
+                                                + " is unreachable; if it runs an earlier release, upgrade it"))
+                                .connected()
+                                .contains(suspect.id()),
+                        executor);
+    }
+
+    private static void requireAdmitted(CommandOutcome outcome) {
         if (outcome instanceof Failure failure) {
-            throw new Denial(failure.code() == ErrorCode.UNAUTHORIZED ? 401 : 503, failure.cause());
+            throw denial(failure.code() == ErrorCode.UNAUTHORIZED ? 401 : 503, failure.cause());
         }
         if (outcome instanceof MembershipOutcome decided && decided.verdict() != MemberVerdict.DONE) {
-            throw new Denial(
+            throw denial(
                     503,
                     switch (decided.verdict()) {
                         case TOO_FEW_STARTED, UNHEALTHY ->
@@ -132,5 +170,9 @@ record JoinAdmission(MemberView member, RefusedNamesakes namesakes, Function<Adm
                         default -> "the members have changed meanwhile";
                     });
         }
+    }
+
+    private static CompletionException denial(int status, String message) {
+        return new CompletionException(new Denial(status, message));
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.api.v2;
 
+import io.muster.api.v2.MessageRoutes.Denial;
 import io.muster.common.admission.Audience;
 import io.muster.http.server.Exchange;
 import io.muster.member.MemberView;
@@ -8,25 +9,58 @@ import io.muster.member.cluster.JoinProtocol.Applicant;
 import io.muster.member.cluster.JoinProtocol.AutoOrder;
 import io.muster.member.cluster.JoinProtocol.Candidate;
 import io.muster.member.cluster.JoinProtocol.JoinOrder;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /// The routes of [JoinProtocol]. They need the same permission as `/v2/members`, or the cluster secret if there is one.
 record JoinApi(MemberView member, RefusedNamesakes namesakes, Audience audience) {
     private static final String COMMAND = "etcd --join";
 
     void addTo(MessageRoutes routes) {
-        routes.add(JoinProtocol.PLAN, audience, COMMAND, Candidate.class, (request, caller) -> admission(caller)
-                .plan(request));
-        routes.add(JoinProtocol.COMMIT, audience, COMMAND, JoinOrder.class, (request, caller) -> admission(caller)
-                .commit(request));
-        routes.add(JoinProtocol.AUTO_PLAN, audience, COMMAND, Applicant.class, (request, caller) -> admission(caller)
-                .plan(request));
-        routes.add(JoinProtocol.AUTO_COMMIT, audience, COMMAND, AutoOrder.class, (request, caller) -> admission(caller)
-                .commit(request));
+        routes.add(
+                JoinProtocol.PLAN,
+                audience,
+                COMMAND,
+                Candidate.class,
+                (request, caller) -> await(admission(caller).plan(request)));
+        routes.add(
+                JoinProtocol.COMMIT,
+                audience,
+                COMMAND,
+                JoinOrder.class,
+                (request, caller) -> await(admission(caller).commit(request)));
+        routes.add(
+                JoinProtocol.AUTO_PLAN,
+                audience,
+                COMMAND,
+                Applicant.class,
+                (request, caller) -> await(admission(caller).plan(request)));
+        routes.add(
+                JoinProtocol.AUTO_COMMIT,
+                audience,
+                COMMAND,
+                AutoOrder.class,
+                (request, caller) -> await(admission(caller).commit(request)));
     }
 
     private JoinAdmission admission(Exchange exchange) {
         var admin = new AdminChange(member, exchange);
-        return new JoinAdmission(member, namesakes, admitted -> admin.propose(() -> member.admit(admitted))
-                .join());
+        return new JoinAdmission(
+                member,
+                namesakes,
+                new QuorumProbe(member)::agrees,
+                admitted -> admin.propose(() -> member.admit(admitted)),
+                Thread::startVirtualThread);
+    }
+
+    private static Record await(CompletableFuture<? extends Record> response) throws Denial {
+        try {
+            return response.join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof Denial denial) {
+                throw denial;
+            }
+            throw e;
+        }
     }
 }
