@@ -300,13 +300,9 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public CompletableFuture<Optional<MemberFigures>> figures(MemberInfo member) {
-        if (isOneWay(member.id()) || parts.links.search().hasMoved(member.id())) {
-            return parts.links.figuresOf(member.id());
-        }
         return member.id() == id()
                 ? CompletableFuture.completedFuture(Optional.of(parts.ownFigures()))
-                : parts.figures.ask(new MemberInfo(
-                        member.id(), member.name(), parts.members.known.peerUrls(member.id()), List.of()));
+                : parts.links.figuresOf(member.id());
     }
 
     @Override

@@ -35,7 +35,6 @@ import io.muster.member.membership.SeenVersions;
 import io.muster.member.membership.VersionGuard;
 import io.muster.member.membership.VersionRaiser;
 import io.muster.member.peer.MemberFigures;
-import io.muster.member.peer.PeerFigures;
 import io.muster.member.peer.PeerSettings;
 import io.muster.member.peer.Residence;
 import io.muster.member.peer.Vitals;
@@ -86,7 +85,6 @@ final class MemberParts {
     private final ExpiryTimer expiry;
     private final LateHeartbeats lateHeartbeats;
     final MembershipTasks members;
-    final PeerFigures figures;
     private final SeenVersions seenVersions;
     private final VersionRaiser versions;
     private final VersionGuard versionGuard;
@@ -228,7 +226,6 @@ final class MemberParts {
                 conditions.add(BackgroundJob.FILE_SCAN),
                 meters);
         links.discount(repairs.grants::isWaiting);
-        this.figures = new PeerFigures(settings.peerPort().calling());
         this.overdue = watchJobs();
     }
 
@@ -361,7 +358,6 @@ final class MemberParts {
         engine.close();
         keyspace.close();
         members.close();
-        figures.close();
         links.close();
         precedence.close();
         storage.close();

@@ -55,7 +55,7 @@ public interface PeerLinks extends AutoCloseable {
         return List.of();
     }
 
-    /// Asks a member for its figures over the link, because peer HTTP does not reach one that [#isOneWay].
+    /// Asks a member for its figures by peer HTTP, or over the link if it [#isOneWay] or has moved.
     /// Completes within a few seconds; empty without a response.
     default CompletableFuture<Optional<MemberFigures>> figuresOf(long member) {
         return CompletableFuture.completedFuture(Optional.empty());

@@ -43,6 +43,7 @@ public final class SocketLinks implements PeerLinks {
     private final Set<Long> displaced = ConcurrentHashMap.newKeySet();
     private final RemovedCallers removedCallers = new RemovedCallers();
     private final SideCalls sideCalls;
+    private final PeerFigures figures;
     private final LinkCalls linkCalls;
     private final PeerSearch search;
     private final PeerRoute.Setup routes;
@@ -57,6 +58,7 @@ public final class SocketLinks implements PeerLinks {
         this.traffic = new PeerTraffic(settings.selfId(), meters);
         this.removal = new RemovalNotices(settings.cluster(), settings.selfId());
         this.sideCalls = new SideCalls(settings.port().calling());
+        this.figures = new PeerFigures(settings.port().calling());
         long process = Scheduler.SYSTEM.random() | 1;
         this.linkCalls = new LinkCalls(this, settings.cluster(), process);
         this.search = new PeerSearch(settings, process, new SearchTransport(), Thread::startVirtualThread);
@@ -182,12 +184,15 @@ public final class SocketLinks implements PeerLinks {
 
     @Override
     public CompletableFuture<Optional<MemberFigures>> figuresOf(long member) {
-        return linkCalls.call(member, LinkCalls.FIGURES, "").thenApply(text -> text.flatMap(PeerFigures::read));
+        return isOneWay(member) || search.hasMoved(member)
+                ? linkCalls.call(member, LinkCalls.FIGURES, "").thenApply(text -> text.flatMap(PeerFigures::read))
+                : figures.ask(new MemberInfo(member, "", knownUrls(member), List.of()));
     }
 
     @Override
     public void close() {
         sideCalls.close();
+        figures.close();
         synchronized (this) {
             closed = true;
             links.values().forEach(link -> link.outbound.close());

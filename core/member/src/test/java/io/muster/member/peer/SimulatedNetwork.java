@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The network between members in a simulated world. As with TCP, frames arrive in order or not at all, lost
@@ -345,6 +346,22 @@ public final class SimulatedNetwork {
         @Override
         public boolean isDisplaced(long member) {
             return displaced.contains(member) && !isOneWay(member);
+        }
+
+        @Override
+        public CompletableFuture<Optional<MemberFigures>> figuresOf(long member) {
+            CompletableFuture<Optional<MemberFigures>> response = new CompletableFuture<>();
+            process.after(usualNanos, () -> {
+                Optional<MemberFigures> theirs = Stream.concat(
+                                Stream.ofNullable(dialled.get(member)).map(each -> each.acceptor.links),
+                                calls.stream().filter(_ -> isOneWay(member)).map(call -> call.dialer.links))
+                        .filter(there -> there.settings.selfId() == member && !there.hasEnded())
+                        .filter(there -> canConnect(machine, there.machine) && !there.process.isPaused())
+                        .findFirst()
+                        .map(there -> there.settings.cluster().figures());
+                process.after(theirs.isPresent() ? usualNanos : CONNECT_NANOS, () -> response.complete(theirs));
+            });
+            return response;
         }
 
         @Override
