@@ -28,6 +28,9 @@ final class Availability {
     private static final int TIMEOUTS_FOR_REPAIR = 5;
     // A connection whose packets are dropped looks like a slow one until its own timeout.
     private static final int TIMEOUTS_FOR_DEAD_CONNECTION = 3;
+    // Four rounds of the search, in which old addresses drop packets: to learn of the others, to rule out a
+    // copy, and to be admitted by a member whose own round has just begun.
+    private static final int TIMEOUTS_FOR_MOVE = 10;
     private static final int ENTRIES_PER_ROUND_TRIP = 1_000;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -106,6 +109,7 @@ final class Availability {
             boolean dropped = up.stream()
                     .anyMatch(from -> up.stream().anyMatch(to -> world.network().awaitsTimeout(from.id(), to.id())));
             this.faultTimeouts = (dropped ? TIMEOUTS_FOR_DEAD_CONNECTION : 0)
+                    + (world.addresses().involves(quorum.members()) ? TIMEOUTS_FOR_MOVE : 0)
                     + (slow ? TIMEOUTS_FOR_SLOW_DISK : 0)
                     + (damaged ? TIMEOUTS_FOR_REPAIR : 0);
         }

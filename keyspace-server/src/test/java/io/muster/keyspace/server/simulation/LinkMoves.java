@@ -57,7 +57,7 @@ final class LinkMoves {
     // The original is reachable, behind a firewall or down, or it shares the other members with its copy.
     private void copy(long at) {
         int original = member();
-        moves.add(Move.of(at, Kind.CLONE, original, random.nextInt(2), random.nextInt(2)));
+        moves.add(Move.of(at, Kind.CLONE, original, random.nextInt(2), random.nextInt(3)));
         switch (random.nextInt(4)) {
             case 0 -> firewall(at, original);
             case 1 -> {

@@ -62,7 +62,11 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         DELAY("all from member %d to member %d takes %d ms longer"),
         CLOSE_PORT("a firewall closes the peer port of member %d (silently: %d)"),
         BLOCK_DIALLING("a firewall blocks the connections that member %d opens (silently: %d)"),
-        CLONE("a copy of the disk of member %d starts elsewhere (disk image: %d, own peer URL: %d)"),
+        CLONE(
+                "a copy of the disk of member %d starts elsewhere (disk image: %d, own peer URL: %d, where 2 moves there)"),
+        MOVE("member %d is switched off, and takes or swaps for address %d"),
+        HINTS("members get the present addresses as hints"),
+        OLD_DISK("the disk that member %d had before its move starts again (at a new address: %d)"),
         HEAL("the network is whole"),
         ADD("member %d is asked to add another"),
         REMOVE("member %d is asked to remove member %d"),

@@ -2,9 +2,12 @@ package io.muster.keyspace.server.simulation;
 
 import static io.muster.keyspace.server.simulation.PlantedBug.bug;
 
+import java.lang.classfile.CodeBuilder;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 
-/// The planted bugs in the use of connections.
+/// The planted bugs in the use of connections and addresses.
 final class PlantedLinkBugs {
     private PlantedLinkBugs() {}
 
@@ -21,6 +24,28 @@ final class PlantedLinkBugs {
                 bug(
                         "voting-image",
                         "The image of a disk keeps its original's peer URL on another machine.",
-                        Mutation.returns("member.peer.Residence", "isSameMachine", 1)));
+                        Mutation.returns("member.peer.Residence", "isSameMachine", 1)),
+                bug(
+                        "unchecked-move",
+                        "A copy of a disk moves to its own address while the original runs.",
+                        Mutation.body("member.peer.AddressSurvey", "rival", PlantedLinkBugs::returnEmpty),
+                        Mutation.returns("member.peer.AddressSurvey", "isUnrivalled", 1)),
+                bug(
+                        "returning-disk",
+                        "The disk from before a move counts again while the moved member is down.",
+                        Mutation.returns("member.peer.AddressSurvey", "succeeds", 1)),
+                bug(
+                        "ignored-move",
+                        "A member counts at a new address only once the log lists it there.",
+                        Mutation.returns("member.peer.AddressSurvey", "admits", 0)),
+                bug(
+                        "uncommitted-move",
+                        "A moved member takes part, but never corrects its peer URL.",
+                        Mutation.returns("member.peer.OwnMove", "mayReplace", 0)));
+    }
+
+    private static void returnEmpty(CodeBuilder code) {
+        ClassDesc optional = ClassDesc.of("java.util.Optional");
+        code.invokestatic(optional, "empty", MethodTypeDesc.of(optional)).areturn();
     }
 }

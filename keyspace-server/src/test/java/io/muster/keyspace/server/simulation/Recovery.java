@@ -53,6 +53,7 @@ final class Recovery {
         }
         await("the cluster version is not raised", () -> isRaisedIfPossible(kept) && agree(kept, members(kept)));
         await("damage is not repaired", () -> isRepaired(kept) && agree(kept, members(kept)));
+        await("a move is not committed", () -> world.addresses().areListed(members(kept)));
         awaitExpiry(kept);
         compareStates();
         if (world.v3().isUsed()) {

@@ -164,6 +164,7 @@ final class ScheduleGenerator {
         }
         moves.addAll(LinkMoves.generate(random, members, moves, () -> moment(millis)));
         moves.addAll(FirstStartMoves.generate(random, members, millis));
+        moves.addAll(AddressMoves.generate(random, members, moves, () -> moment(millis)));
     }
 
     // Other faults then strike while urgent frames overtake an entry.

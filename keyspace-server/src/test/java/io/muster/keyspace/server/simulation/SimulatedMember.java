@@ -39,11 +39,11 @@ final class SimulatedMember {
     private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 
     private final World world;
-    private final MemberInfo info;
     private final List<MemberInfo> met;
     private final RandomGenerator random;
     private final SimulatedHeap heap = new SimulatedHeap(this::keyBytes);
     private final Set<SimulatedHistory> ranOnAnotherDisk = new HashSet<>();
+    private MemberInfo info;
     private MemberData data;
     private @Nullable SimulatedProcess process;
     private @Nullable Running running;
@@ -74,6 +74,16 @@ final class SimulatedMember {
 
     long id() {
         return info.id();
+    }
+
+    MemberInfo info() {
+        return info;
+    }
+
+    /// Gives its machine and its flags other URLs, while it is off.
+    void moveTo(MemberInfo moved) {
+        info = moved;
+        world.network().place(id(), moved.peerUrls().getFirst());
     }
 
     boolean isRunning() {
@@ -412,7 +422,7 @@ final class SimulatedMember {
     }
 
     private MemberSettings settings(boolean forced) {
-        return settings(info, forced);
+        return settings(info, forced).withNamedPeers();
     }
 
     /// Its settings, with the URLs of `self`.

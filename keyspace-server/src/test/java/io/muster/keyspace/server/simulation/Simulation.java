@@ -195,6 +195,7 @@ final class Simulation {
                 world.network().blockDialling(move.number(0), move.number(1) == 1);
             }
             case CLONE -> world.clones().start(move);
+            case MOVE, HINTS, OLD_DISK -> world.addresses().perform(move);
             case DELAY -> {
                 tell(move);
                 world.network().delay(move.number(0), move.number(1), TimeUnit.MILLISECONDS.toNanos(move.number(2)));

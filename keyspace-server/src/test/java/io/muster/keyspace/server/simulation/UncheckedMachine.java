@@ -56,6 +56,11 @@ final class UncheckedMachine {
     ///
     /// @param address the machine whose IP address it has
     void start(MemberSettings settings, long address) {
+        start(settings, address, World.info(number).peerUrls().getFirst());
+    }
+
+    /// @param url the peer URL that leads to it
+    void start(MemberSettings settings, long address, String url) {
         if (process != null) {
             process.end();
             disk.restart(random);
@@ -66,7 +71,6 @@ final class UncheckedMachine {
         SimulatedProcess started = new SimulatedProcess(world.timeline(), random, world::check);
         process = started;
         member = null;
-        String url = World.info(number).peerUrls().getFirst();
         Machine machine = new Machine(
                 started,
                 (_, _, wanted) -> files.open(wanted),

@@ -153,6 +153,9 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
                                 && world.network().roundTripNanos(one.id(), other.id(), 0) <= ROUND_TRIP_NANOS_MAX)) {
                     return false;
                 }
+                if (one != other && !world.addresses().mayFind(one, other)) {
+                    return false;
+                }
             }
         }
         return true;

@@ -31,6 +31,7 @@ final class World {
     private final Clients clients;
     private final V3Clients v3 = new V3Clients(this);
     private final Clones clones = new Clones(this);
+    private final AddressChanges addresses = new AddressChanges(this);
     private MemberSizes sizes = MemberSizes.TINY;
     private @Nullable String found;
 
@@ -76,6 +77,10 @@ final class World {
 
     V3Clients v3() {
         return v3;
+    }
+
+    AddressChanges addresses() {
+        return addresses;
     }
 
     Clones clones() {
