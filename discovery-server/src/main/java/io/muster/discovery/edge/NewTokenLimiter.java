@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.http.server.ClientCounter;
 import io.muster.http.server.RequestPath;
 import io.muster.http.server.RequestTarget;
+import io.muster.member.token.TokenKey;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,9 +17,10 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /// The limiter of new tokens. Each token is stored for days, so each client may create only a number of them an
-/// hour. It counts requests for `/new`, and those that set a size as in private discovery.
+/// hour. It counts requests for `/new`, those that set a size as in private discovery, and clusters' claims.
 public final class NewTokenLimiter extends Handler.Wrapper {
     private static final String SIZE = "/_config/size";
+    private static final String CLAIM = "/" + TokenKey.CLAIM.name();
 
     private final int perHour;
     private final RateLimiter rate;
@@ -64,7 +66,7 @@ public final class NewTokenLimiter extends Handler.Wrapper {
         String path = path(request);
         boolean writes =
                 request.getMethod().equals("PUT") || request.getMethod().equals("POST");
-        return path.equals("/new") || (writes && path.contains(SIZE));
+        return path.equals("/new") || (writes && (path.contains(SIZE) || path.contains(CLAIM)));
     }
 
     /// The decoded path; empty for an invalid one, which a later handler rejects.

@@ -58,7 +58,8 @@ public final class TokenAdminApi {
             }
         }));
         routes.addBlocking(admin("DELETE", one + "/cluster", Body.IGNORED), onToken((context, token) -> {
-            if (done(context, registry.administration().resetCluster(token))) {
+            if (done(context, registry.administration().resetCluster(token))
+                    && registry.view(token).isPresent()) {
                 show(context, token);
             }
         }));
@@ -73,11 +74,11 @@ public final class TokenAdminApi {
         void serve(Context context, Token token) throws RegistryUnavailable;
     }
 
-    private static Handler onToken(OnToken handler) {
+    private Handler onToken(OnToken handler) {
         return context -> {
             String name = Exchange.of(context).segment("token");
             try {
-                handler.serve(context, new Token(name));
+                handler.serve(context, registry.resolve(new Token(name)).token());
             } catch (IllegalArgumentException e) {
                 refuse(context, ErrorCode.INVALID_FIELD, String.valueOf(e.getMessage()));
             }

@@ -75,8 +75,7 @@ public final class Administration {
             // The record first, since it is compared. Setting the size twice is harmless.
             TokenRecord after = tokenRecord
                     .completedAt(complete ? completed : null)
-                    .withBytes(MemoryEstimate.ofToken(size.members(), contents.values())
-                            + MemoryEstimate.ofPublication(contents.publishedText()));
+                    .withBytes(MemoryEstimate.ofToken(size.members(), contents.values()) + contents.clusterBytes());
             if (records.replace(token, stored.get(), after)) {
                 keyspace.write(new Command.Set(token.sizeKey(), false, size.toString(), null, false));
                 return true;
@@ -112,11 +111,17 @@ public final class Administration {
         }
     }
 
-    /// Drops the members that a cluster has published, and lets any cluster publish next.
+    /// Drops the members that a cluster has published, and lets any cluster publish next. A token that has expired
+    /// or was deleted is forgotten, so that its cluster can recreate it.
     ///
-    /// @return false when no such token is in service
+    /// @return false when the token is unknown
     public boolean resetCluster(Token token) throws RegistryUnavailable {
-        if (inService(TokenContents.read(token, keyspace)).isEmpty()) {
+        TokenContents contents = TokenContents.read(token, keyspace);
+        if (contents.isOver(settings)) {
+            forget(token);
+            return true;
+        }
+        if (inService(contents).isEmpty()) {
             return false;
         }
         keyspace.write(new Command.Set(token.clusterKey(), false, PublishedCluster.RESET, null, false));
@@ -138,15 +143,40 @@ public final class Administration {
         return expire(token, settings.clock().instant());
     }
 
-    /// Removes a token, its record and its reports.
+    /// Removes a token and its reports. A token that was complete leaves a record, or its cluster would recreate it.
     ///
     /// @return false when there was nothing to remove
     public boolean delete(Token token) throws RegistryUnavailable {
-        TokenContents contents = TokenContents.read(token, keyspace);
+        while (true) {
+            TokenContents contents = TokenContents.read(token, keyspace);
+            Optional<TokenRecordStore.Versioned> stored = inService(contents).or(contents::stored);
+            if (stored.isEmpty()) {
+                forget(token);
+                return false;
+            }
+            TokenRecord before = stored.get().tokenRecord();
+            if (settings.permissive()
+                    || !(contents.hasAllFounders() || before.completed() != null || before.deleted())) {
+                forget(token);
+                return true;
+            }
+            if (before.deleted()
+                    || records.replace(
+                            token,
+                            stored.get(),
+                            before.deletedAt(settings.clock().instant()))) {
+                keyspace.remove(token.directory());
+                keyspace.remove(token.reportsKey());
+                return !before.deleted();
+            }
+        }
+    }
+
+    /// Removes every trace of a token.
+    void forget(Token token) throws RegistryUnavailable {
         keyspace.remove(token.directory());
         keyspace.remove(token.reportsKey());
         records.remove(token);
-        return contents.isThere() || contents.stored().isPresent();
     }
 
     /// @param at the time of expiry to record

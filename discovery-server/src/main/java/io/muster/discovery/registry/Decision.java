@@ -2,6 +2,7 @@ package io.muster.discovery.registry;
 
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
+import io.muster.member.token.TokenValue;
 
 /// The decision about a client's change below the registry.
 sealed interface Decision {
@@ -23,8 +24,8 @@ sealed interface Decision {
     /// @param id the key's name below the token
     record Register(String id, String value) implements Decision {}
 
-    /// Store the members of the running cluster, unless another publication comes first.
-    record Publish(String value) implements Decision {}
+    /// Store a text of the running cluster, unless another one comes first.
+    record Publish(TokenValue before, String value) implements Decision {}
 
     /// Create a token that its founder names, as in private discovery.
     record CreateToken(ClusterSize size) implements Decision {}

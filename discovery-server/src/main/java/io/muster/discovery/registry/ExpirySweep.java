@@ -54,9 +54,7 @@ public final class ExpirySweep {
         TokenRecord tokenRecord = TokenRecordStore.stored(node).tokenRecord();
         Instant now = settings.clock().instant();
         if (tokenRecord.isForgettable(settings.lifetimes(), now)) {
-            keyspace.remove(token.reportsKey());
-            keyspace.remove(token.directory());
-            records.remove(token);
+            administration.forget(token);
             return new Result(0, 1);
         }
         if (tokenRecord.isExpired()) {

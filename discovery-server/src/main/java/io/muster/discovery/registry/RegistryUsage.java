@@ -69,8 +69,9 @@ final class RegistryUsage {
         Shards shards = new Shards(keyspace);
         for (Key shard : Token.recordShards()) {
             for (Node record : shards.records(shard)) {
-                found++;
-                foundBytes += TokenRecordStore.stored(record).tokenRecord().bytes();
+                TokenRecord stored = TokenRecordStore.stored(record).tokenRecord();
+                found += stored.deleted() ? 0 : 1;
+                foundBytes += stored.bytes();
             }
         }
         for (Key shard : Token.reportShards()) {

@@ -3,6 +3,7 @@ package io.muster.discovery.registry;
 import io.muster.common.tls.Digests;
 import io.muster.keyspace.Key;
 import io.muster.member.cluster.PublishedCluster;
+import io.muster.member.token.TokenKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -80,6 +81,11 @@ public record Token(String name) {
     /// The key at which the running cluster publishes its members.
     public Key clusterKey() {
         return directory().child(PublishedCluster.NAME);
+    }
+
+    /// One of the keys that its cluster reads and writes.
+    public Key key(TokenKey key) {
+        return directory().child(key.name());
     }
 
     /// The key of the token's record.

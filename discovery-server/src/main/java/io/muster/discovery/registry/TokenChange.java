@@ -27,8 +27,12 @@ sealed interface TokenChange {
             Condition condition) implements TokenChange {
         /// Whether an existing node meets the condition.
         boolean isMetBy(Node node) {
-            return (condition.prevIndex() == 0 || condition.prevIndex() == node.modifiedIndex())
-                    && (condition.prevValue().isEmpty() || condition.prevValue().equals(node.value()));
+            return isMetBy(node.modifiedIndex(), node.value());
+        }
+
+        boolean isMetBy(long index, @Nullable String present) {
+            return (condition.prevIndex() == 0 || condition.prevIndex() == index)
+                    && (condition.prevValue().isEmpty() || condition.prevValue().equals(present));
         }
     }
 

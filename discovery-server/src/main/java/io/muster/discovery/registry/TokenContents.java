@@ -1,11 +1,18 @@
 package io.muster.discovery.registry;
 
 import io.muster.discovery.registry.TokenRecord.Claim;
+import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;
+import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
 import io.muster.member.cluster.PublishedCluster;
+import io.muster.member.token.TokenFailure;
+import io.muster.member.token.TokenKey;
+import io.muster.member.token.TokenState;
+import io.muster.member.token.TokenValue;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +26,8 @@ import java.util.Optional;
 /// @param size the size node, even if its value is no number; empty when there is none
 /// @param state the state node of etcd 0.4; empty when there is none
 /// @param registrants the registrations in their order
-/// @param publication the node with the running cluster's members; only read for a full token
+/// @param publication the node with the running cluster's members
+/// @param moved the node with its announcements; only read with a publication
 /// @param index the store's index at this read
 record TokenContents(
         Token token,
@@ -28,6 +36,7 @@ record TokenContents(
         Optional<Node> state,
         List<Node> registrants,
         Optional<Node> publication,
+        Optional<Node> moved,
         Optional<TokenRecordStore.Versioned> stored,
         long index) {
     TokenContents {
@@ -43,8 +52,10 @@ record TokenContents(
         List<Node> registrants = listing.map(event -> event.node().nodes()).orElse(List.of()).stream()
                 .sorted(Comparator.comparingLong(Node::createdIndex))
                 .toList();
-        Optional<Node> publication =
-                isFull(size, registrants) ? keyspace.find(token.clusterKey()).map(Event::node) : Optional.empty();
+        Optional<Node> publication = keyspace.find(token.clusterKey()).map(Event::node);
+        Optional<Node> moved = publication.isPresent()
+                ? keyspace.find(token.key(TokenKey.MOVED)).map(Event::node)
+                : Optional.empty();
         return new TokenContents(
                 token,
                 listing.isPresent(),
@@ -52,16 +63,13 @@ record TokenContents(
                 state,
                 registrants,
                 publication,
+                moved,
                 stored,
                 listing.map(Event::index).orElseGet(() -> keyspace.keyspace().index()));
     }
 
     /// The size as a number; 0 when it is missing or invalid.
     long members() {
-        return number(size);
-    }
-
-    private static long number(Optional<Node> size) {
         try {
             return size.map(node -> Long.parseLong(String.valueOf(node.value())))
                     .orElse(0L);
@@ -79,11 +87,40 @@ record TokenContents(
 
     /// Whether the next registration comes too late for a founder.
     boolean hasAllFounders() {
-        return isFull(size, registrants);
+        return members() > 0 && registrants.size() >= members();
     }
 
-    private static boolean isFull(Optional<Node> size, List<Node> registrants) {
-        return number(size) > 0 && registrants.size() >= number(size);
+    /// The token as its cluster reads it.
+    TokenState keys() {
+        List<TokenValue> values = new ArrayList<>();
+        size.ifPresent(node -> values.add(value(TokenKey.SIZE, node)));
+        registrants.forEach(node -> values.add(value(new TokenKey(node.key().name()), node)));
+        publication.ifPresent(node -> values.add(value(TokenKey.CLUSTER, node)));
+        moved.ifPresent(node -> values.add(value(TokenKey.MOVED, node)));
+        return TokenState.of(values);
+    }
+
+    static TokenValue value(TokenKey key, Node node) {
+        return new TokenValue(key, Objects.requireNonNullElse(node.value(), ""), node.modifiedIndex());
+    }
+
+    /// The rejection of a cluster's write, as an error of the protocol.
+    Failure failure(TokenFailure rejection) {
+        ErrorCode code =
+                switch (rejection.kind()) {
+                    case UNAVAILABLE -> ErrorCode.RAFT_INTERNAL;
+                    case OVERTAKEN -> ErrorCode.COMPARE_FAILED;
+                    case FORBIDDEN -> ErrorCode.UNAUTHORIZED;
+                    case UNSUPPORTED -> ErrorCode.INVALID_FIELD;
+                    case UNKNOWN -> ErrorCode.KEY_NOT_FOUND;
+                };
+        return new Failure(code, rejection.reason(), index);
+    }
+
+    /// The estimated memory of what its cluster has stored.
+    long clusterBytes() {
+        return MemoryEstimate.ofPublication(publishedText())
+                + MemoryEstimate.ofPublication(moved.map(Node::value).orElse(""));
     }
 
     /// The text of the publication; empty without one.
@@ -131,6 +168,26 @@ record TokenContents(
         Instant now = settings.clock().instant();
         return tokenRecord().filter(TokenRecord::isExpired).isPresent()
                 || end(settings.lifetimes()).filter(end -> !end.isAfter(now)).isPresent();
+    }
+
+    /// Whether it is over only because it has never become full, as in an old backup of the service.
+    boolean hasWaitedTooLong(Registry.Settings settings) {
+        return tokenRecord()
+                .filter(known -> known.completed() == null && !known.deleted())
+                .flatMap(known -> settings.lifetimes()
+                        .incomplete()
+                        .map(known.created()::plus)
+                        .filter(end -> !end.isAfter(Objects.requireNonNullElse(
+                                known.expired(), settings.clock().instant()))))
+                .isPresent();
+    }
+
+    boolean isDeleted() {
+        return tokenRecord().filter(TokenRecord::deleted).isPresent();
+    }
+
+    boolean isSecret() {
+        return tokenRecord().filter(TokenRecord::secret).isPresent();
     }
 
     Optional<Node> registrant(Key key) {

@@ -3,6 +3,7 @@ package io.muster.discovery.registry;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// @param size the size of an expired token; 0 while the size node exists
 /// @param bytes the estimated memory of the token, with the reserve for missing founders
 /// @param claims by the id of the registration
+/// @param deleted whether the record only keeps a cluster from recreating a token that was deleted
+/// @param refused when a cluster last tried to recreate the expired or deleted token; null for never
 record TokenRecord(
         Instant created,
         boolean secret,
@@ -27,7 +30,9 @@ record TokenRecord(
         @Nullable Instant expired,
         long size,
         long bytes,
-        Map<String, Claim> claims) {
+        Map<String, Claim> claims,
+        boolean deleted,
+        @Nullable Instant refused) {
     TokenRecord {
         claims = new LinkedHashMap<>(claims);
     }
@@ -40,13 +45,13 @@ record TokenRecord(
     record Claim(Instant at, @Nullable String value) {}
 
     static TokenRecord of(Instant created, boolean secret, long bytes) {
-        return new TokenRecord(created, secret, null, null, 0, bytes, Map.of());
+        return new TokenRecord(created, secret, null, null, 0, bytes, Map.of(), false, null);
     }
 
     TokenRecord withClaim(String id, Claim claim) {
         Map<String, Claim> more = new LinkedHashMap<>(claims);
         more.put(id, claim);
-        return new TokenRecord(created, secret, completed, expired, size, bytes, more);
+        return new TokenRecord(created, secret, completed, expired, size, bytes, more, deleted, refused);
     }
 
     /// Drops values that are registered, and claims that failed.
@@ -62,25 +67,35 @@ record TokenRecord(
                 left.put(id, claim);
             }
         });
-        return new TokenRecord(created, secret, completed, expired, size, bytes, left);
+        return new TokenRecord(created, secret, completed, expired, size, bytes, left, deleted, refused);
     }
 
     TokenRecord withBytes(long bytes) {
-        return new TokenRecord(created, secret, completed, expired, size, bytes, claims);
+        return new TokenRecord(created, secret, completed, expired, size, bytes, claims, deleted, refused);
     }
 
     TokenRecord withoutClaim(String id) {
         Map<String, Claim> less = new LinkedHashMap<>(claims);
         less.remove(id);
-        return new TokenRecord(created, secret, completed, expired, size, bytes, less);
+        return new TokenRecord(created, secret, completed, expired, size, bytes, less, deleted, refused);
     }
 
     TokenRecord completedAt(@Nullable Instant when) {
-        return new TokenRecord(created, secret, when, expired, size, bytes, claims);
+        return new TokenRecord(created, secret, when, expired, size, bytes, claims, deleted, refused);
     }
 
     TokenRecord expiredAt(Instant when, long asked, Map<String, Claim> registered) {
-        return new TokenRecord(created, secret, completed, when, asked, bytes, registered);
+        return new TokenRecord(created, secret, completed, when, asked, bytes, registered, deleted, refused);
+    }
+
+    /// What remains of a deleted token. Earlier releases take it for an expired one.
+    TokenRecord deletedAt(Instant when) {
+        return new TokenRecord(
+                created, secret, completed, when, 0, MemoryEstimate.ofToken(0, Map.of()), Map.of(), true, null);
+    }
+
+    TokenRecord refusedAt(Instant when) {
+        return new TokenRecord(created, secret, completed, expired, size, bytes, claims, deleted, when);
     }
 
     boolean isExpired() {
@@ -89,6 +104,9 @@ record TokenRecord(
 
     /// Whether the record of an expired token can be removed.
     boolean isForgettable(Lifetimes lifetimes, Instant now) {
-        return expired != null && !expired.plus(lifetimes.remembered()).isAfter(now);
+        return expired != null
+                && !Objects.requireNonNullElse(refused, expired)
+                        .plus(lifetimes.remembered())
+                        .isAfter(now);
     }
 }

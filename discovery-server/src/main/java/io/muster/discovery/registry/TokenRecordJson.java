@@ -26,7 +26,9 @@ final class TokenRecordJson {
             @Nullable Long expired,
             @Nullable Long size,
             @Nullable Long room,
-            @Nullable Map<String, ClaimText> claims) {}
+            @Nullable Map<String, ClaimText> claims,
+            @Nullable Boolean deleted,
+            @Nullable Long refused) {}
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     private record ClaimText(long at, @Nullable String value) {}
@@ -44,7 +46,9 @@ final class TokenRecordJson {
                     millis(tokenRecord.expired()),
                     tokenRecord.size() == 0 ? null : tokenRecord.size(),
                     tokenRecord.bytes(),
-                    claims.isEmpty() ? null : claims));
+                    claims.isEmpty() ? null : claims,
+                    tokenRecord.deleted() ? true : null,
+                    millis(tokenRecord.refused())));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("a record that cannot be written", e);
         }
@@ -70,7 +74,9 @@ final class TokenRecordJson {
                 moment(read.expired()),
                 read.size() == null ? 0 : read.size(),
                 read.room() == null ? estimatedBytes(claims) : read.room(),
-                claims);
+                claims,
+                Boolean.TRUE.equals(read.deleted()),
+                moment(read.refused()));
     }
 
     // For records without this member. Each value counts twice.

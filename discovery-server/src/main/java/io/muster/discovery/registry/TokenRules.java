@@ -7,12 +7,18 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Node;
 import io.muster.member.cluster.PublishedCluster;
+import io.muster.member.token.PublicationRules;
+import io.muster.member.token.TokenFailure;
+import io.muster.member.token.TokenKey;
+import io.muster.member.token.TokenState;
+import io.muster.member.token.TokenValue;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /// The rules for clients' changes below a token. They reject every change that would make a waiting or later
 /// node give up. They only compute.
@@ -29,7 +35,7 @@ record TokenRules(TokenContents contents, Instant now, int valueBytes) {
     static final int SURPLUS_MAX = 100;
 
     /// Longer than any id or host name. Each name is stored in several places.
-    private static final int NAME_CHARS_MAX = 255;
+    static final int NAME_CHARS_MAX = 255;
 
     private static final String SIZE = "_config/size";
     private static final String STATE = "_state";
@@ -55,7 +61,10 @@ record TokenRules(TokenContents contents, Instant now, int valueBytes) {
             return decideState(change);
         }
         if (place.equals(PublishedCluster.NAME)) {
-            return new PublicationRules(contents).decide(change);
+            return decideSigned(change, contents.keys().publication(), PublicationRules::publish);
+        }
+        if (place.equals(TokenKey.MOVED.name())) {
+            return decideSigned(change, contents.keys().moved(), PublicationRules::announce);
         }
         if (place.startsWith("_")) {
             return reject(ErrorCode.INVALID_FIELD, "names that begin with an underscore are reserved");
@@ -70,6 +79,23 @@ record TokenRules(TokenContents contents, Instant now, int valueBytes) {
         String path = change.key().path();
         String directory = contents.token().directory().path();
         return path.length() == directory.length() ? "" : path.substring(directory.length() + 1);
+    }
+
+    private Decision decideSigned(
+            TokenChange change, TokenValue before, BiFunction<PublicationRules, String, Optional<TokenFailure>> rule) {
+        if (!(change instanceof TokenChange.Write write) || write.dir() || write.ttl() != null) {
+            return reject(ErrorCode.UNAUTHORIZED, "only the service's administrator can remove a cluster's addresses");
+        }
+        Optional<TokenFailure> rejection = rule.apply(new PublicationRules(contents.keys()), write.value());
+        if (rejection.isPresent()) {
+            return new Decision.Reject(contents.failure(rejection.get()));
+        }
+        boolean holds = before.exists()
+                ? write.action() != Action.CREATE && write.isMetBy(before.index(), before.text())
+                : write.action() == Action.CREATE || write.action() == Action.SET;
+        return holds
+                ? new Decision.Publish(before, write.value())
+                : reject(ErrorCode.COMPARE_FAILED, "another publication came first");
     }
 
     private Decision decideDirectory(TokenChange change) {
@@ -168,10 +194,13 @@ record TokenRules(TokenContents contents, Instant now, int valueBytes) {
         if (write.dir()) {
             return reject(ErrorCode.INVALID_FIELD, "a registration is a value, not a directory");
         }
+        if (contents.keys().size().text().equals(TokenState.CLOSED)) {
+            return reject(ErrorCode.RAFT_INTERNAL, "the token's cluster is recreating it");
+        }
         if (id.length() > NAME_CHARS_MAX) {
             return rejectLongName();
         }
-        if (isTooLong(write)) {
+        if (isTooLong(write.value())) {
             return rejectLongValue();
         }
         Map<String, String> others = others(id);
@@ -243,15 +272,15 @@ record TokenRules(TokenContents contents, Instant now, int valueBytes) {
         return claim.at().plus(CLAIM_LIMIT).isAfter(now);
     }
 
-    private boolean isTooLong(TokenChange.Write write) {
-        return valueBytes > 0 && write.value().getBytes(StandardCharsets.UTF_8).length > valueBytes;
+    boolean isTooLong(String value) {
+        return valueBytes > 0 && value.getBytes(StandardCharsets.UTF_8).length > valueBytes;
     }
 
-    private Decision rejectLongValue() {
+    Decision.Reject rejectLongValue() {
         return reject(ErrorCode.INVALID_FIELD, "the value is longer than --max-value-bytes=" + valueBytes + " allows");
     }
 
-    private Decision rejectLongName() {
+    Decision.Reject rejectLongName() {
         return reject(ErrorCode.INVALID_FIELD, "a name has " + NAME_CHARS_MAX + " characters at most");
     }
 
@@ -261,7 +290,7 @@ record TokenRules(TokenContents contents, Instant now, int valueBytes) {
                 what + " can only be removed by the service's administrator, since waiting nodes would fail");
     }
 
-    private Decision reject(ErrorCode code, String reason) {
+    private Decision.Reject reject(ErrorCode code, String reason) {
         return new Decision.Reject(new Failure(code, reason, contents.index()));
     }
 

@@ -19,7 +19,7 @@ final class TokenViewBuilder {
         Optional<Instant> expired = tokenRecord
                 .flatMap(known -> Optional.ofNullable(known.expired()))
                 .or(() -> contents.isOver(settings) ? contents.end(settings.lifetimes()) : Optional.empty());
-        if (!contents.isThere() && expired.isEmpty()) {
+        if (contents.isDeleted() || (!contents.isThere() && expired.isEmpty())) {
             return Optional.empty();
         }
         List<Member> registered = contents.isThere()

@@ -2,13 +2,11 @@ package io.muster.discovery.registry;
 
 import io.muster.discovery.registry.TokenRecord.Claim;
 import io.muster.keyspace.Action;
-import io.muster.keyspace.Command;
-import io.muster.keyspace.Condition;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
-import io.muster.keyspace.Key;
 import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Outcome;
+import io.muster.member.token.TokenKey;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
@@ -28,22 +26,36 @@ final class TokenWriter {
     private final TokenRecordStore records;
     private final Registry.Settings settings;
     private final RegistryUsage usage;
+    private final ClaimWriter claims;
 
     TokenWriter(BlockingKeyspace keyspace, Registry.Settings settings, RegistryUsage usage) {
         this.keyspace = keyspace;
         this.records = new TokenRecordStore(keyspace);
         this.settings = settings;
         this.usage = usage;
+        this.claims = new ClaimWriter(keyspace, settings, usage);
     }
 
     /// Makes a change, or returns the reason for its rejection.
     ///
     /// @throws RegistryUnavailable when the outcome is unknown
     Outcome apply(KeyCommand command, TokenChange change, Token token) throws RegistryUnavailable {
+        if (change instanceof TokenChange.Write write && write.key().equals(token.key(TokenKey.CLAIM))) {
+            Token stored = claims.storedName(token);
+            return locked(stored, () -> claims.write(stored, !stored.equals(token), write.value()));
+        }
+        return locked(token, () -> applyLocked(command, change, token));
+    }
+
+    private interface Change {
+        Outcome make() throws RegistryUnavailable;
+    }
+
+    private Outcome locked(Token token, Change change) throws RegistryUnavailable {
         ReentrantLock lock = locks[Math.floorMod(token.hashCode(), locks.length)];
         lock.lock();
         try {
-            return applyLocked(command, change, token);
+            return change.make();
         } finally {
             lock.unlock();
         }
@@ -53,7 +65,9 @@ final class TokenWriter {
         while (true) {
             Instant now = settings.clock().instant();
             TokenContents contents = TokenContents.read(token, keyspace);
-            if (contents.isOver(settings)) {
+            // The name of a deleted token may be used again.
+            if (contents.isOver(settings)
+                    && !(contents.isDeleted() && change.key().equals(token.sizeKey()))) {
                 return new Failure(ErrorCode.KEY_NOT_FOUND, token.directory().path(), contents.index());
             }
             Decision decision = settings.permissive()
@@ -73,8 +87,8 @@ final class TokenWriter {
                     return LateRegistration.registeredEvent(change.key(), late.value(), contents.index());
                 }
                 case Decision.Publish publish -> {
-                    if (countPublication(contents, publish.value(), now)) {
-                        return keyspace.submit(replacement(contents, publish.value()));
+                    if (countPublication(contents, publish, now)) {
+                        return keyspace.submit(StoredToken.replacement(token, publish.before(), publish.value()));
                     }
                 }
                 case Decision.CreateToken create -> {
@@ -106,22 +120,25 @@ final class TokenWriter {
     }
 
     private boolean createToken(TokenContents contents, ClusterSize size, Instant now) throws RegistryUnavailable {
-        if (contents.tokenRecord().isPresent()) {
+        if (contents.tokenRecord().isPresent() && !contents.isDeleted()) {
             return saveRecord(contents, contents.tokenRecord().get());
         }
         long bytes = MemoryEstimate.ofToken(size.members(), Map.of());
         usage.addToken(bytes);
-        boolean saved = saveRecord(contents, TokenRecord.of(now, false, bytes));
+        boolean saved = saveRecord(contents, TokenRecord.of(now, contents.isSecret(), bytes));
         if (!saved) {
             usage.removeToken(bytes);
         }
         return saved;
     }
 
-    private boolean countPublication(TokenContents contents, String value, Instant now) throws RegistryUnavailable {
+    private boolean countPublication(TokenContents contents, Decision.Publish publish, Instant now)
+            throws RegistryUnavailable {
         TokenRecord before = contents.tokenRecord().orElseGet(() -> TokenRecord.of(now, false, 0));
-        long bytes =
-                MemoryEstimate.ofToken(contents.members(), contents.values()) + MemoryEstimate.ofPublication(value);
+        long bytes = MemoryEstimate.ofToken(contents.members(), contents.values())
+                + contents.clusterBytes()
+                - MemoryEstimate.ofPublication(publish.before().text())
+                + MemoryEstimate.ofPublication(publish.value());
         if (!usage.addBytes(bytes - before.bytes())) {
             throw usage.full();
         }
@@ -130,15 +147,6 @@ final class TokenWriter {
             usage.addBytes(before.bytes() - bytes);
         }
         return saved;
-    }
-
-    // It fails if another server has stored a publication since the rules were applied.
-    private static KeyCommand replacement(TokenContents contents, String value) {
-        Key key = contents.token().clusterKey();
-        return contents.publication()
-                .<KeyCommand>map(before ->
-                        new Command.CompareAndSwap(key, value, null, new Condition("", before.modifiedIndex()), false))
-                .orElseGet(() -> new Command.Create(key, false, value, null));
     }
 
     /// Returns false when another server changed the record meanwhile. The caller must decide again.
@@ -158,8 +166,8 @@ final class TokenWriter {
                 values.put(id, claim.value());
             }
         });
-        TokenRecord claimed = claiming.withBytes(MemoryEstimate.ofToken(contents.members(), values)
-                + MemoryEstimate.ofPublication(contents.publishedText()));
+        TokenRecord claimed =
+                claiming.withBytes(MemoryEstimate.ofToken(contents.members(), values) + contents.clusterBytes());
         long registered = contents.registrants().size() + 1L;
         boolean completes = contents.members() > 0 && registered >= contents.members();
         return completes && tokenRecord.completed() == null ? claimed.completedAt(now) : claimed;

@@ -55,7 +55,7 @@ record KeyReader(TokenAccess access) {
         }
         List<KeyValue> shown = found.nodes().stream()
                 .flatMap(node -> isClusterKey(token, span)
-                        ? Stream.of(ShownToken.keyValue(token.clusterKey(), node))
+                        ? Stream.of(ShownToken.keyValue(span.first(), node))
                         : token.show(node).stream())
                 .filter(kv -> span.contains(kv.getKey()))
                 .toList();
@@ -63,12 +63,12 @@ record KeyReader(TokenAccess access) {
     }
 
     private static boolean isClusterKey(ShownToken token, KeySpan span) {
-        return span.end().isEmpty() && span.first().equals(token.clusterKey());
+        return span.end().isEmpty() && token.clusterKey(span.first()).isPresent();
     }
 
     private Found find(ShownToken token, KeySpan span, Consistency consistency) throws RegistryUnavailable {
         if (isClusterKey(token, span)) {
-            return find(token, token.stored().token().clusterKey(), consistency);
+            return find(token, token.clusterKey(span.first()).orElseThrow(), consistency);
         }
         Found size = span.contains(token.sizeKey())
                 ? find(token, token.stored().token().sizeKey(), consistency)

@@ -14,6 +14,7 @@ import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
+import io.muster.member.token.TokenKey;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -41,8 +42,9 @@ record KeyWriter(TokenAccess access, Function<GrpcCaller, Optional<Refusal>> new
             return refuseKey(request, name.get().name());
         }
         String value = Utf8.decode(request.getValue().toByteArray());
-        Optional<Refusal> refusal =
-                key.get().equals(token.stored().token().sizeKey()) ? newToken.apply(caller) : refuseNameless(value);
+        Token stored = token.stored().token();
+        boolean createsToken = key.get().equals(stored.sizeKey()) || key.get().equals(stored.key(TokenKey.CLAIM));
+        Optional<Refusal> refusal = createsToken ? newToken.apply(caller) : refuseNameless(value);
         return refusal.isPresent()
                 ? new GrpcReply.Refused<>(refusal.get())
                 : write(token, key.get(), value, request.getPrevKv());

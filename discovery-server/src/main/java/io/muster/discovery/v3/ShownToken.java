@@ -7,7 +7,9 @@ import io.muster.discovery.registry.Token;
 import io.muster.grpc.v3.KeyValue;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
+import io.muster.member.token.TokenKey;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A token as v3 shows it, under the name that the client knows.
 ///
@@ -21,9 +23,12 @@ record ShownToken(Token name, Registry.ResolvedToken stored) {
         return ByteString.copyFromUtf8(path(SIZE));
     }
 
-    /// The key at which the cluster publishes its members. Ranges and watches omit it.
-    ByteString clusterKey() {
-        return ByteString.copyFromUtf8(name.clusterKey().path());
+    /// The key in the registry for one of the hidden keys of the token's cluster. Ranges and watches omit them.
+    Optional<Key> clusterKey(ByteString key) {
+        return Stream.of(TokenKey.CLUSTER, TokenKey.MOVED, TokenKey.CLAIM)
+                .filter(hidden -> key.equals(ByteString.copyFromUtf8(path(hidden.name()))))
+                .findFirst()
+                .map(stored.token()::key);
     }
 
     /// The key in the registry for a key of v3; empty when a token has no such key.
@@ -32,11 +37,8 @@ record ShownToken(Token name, Registry.ResolvedToken stored) {
         if (path.equals(path(SIZE))) {
             return Optional.of(stored.token().sizeKey());
         }
-        if (key.equals(clusterKey())) {
-            return Optional.of(stored.token().clusterKey());
-        }
         if (!path.startsWith(path(MEMBERS))) {
-            return Optional.empty();
+            return clusterKey(key);
         }
         String id = path.substring(path(MEMBERS).length());
         Key member = stored.token().directory().child(id);
