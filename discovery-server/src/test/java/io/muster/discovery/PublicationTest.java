@@ -12,12 +12,15 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.member.cluster.PublishedCluster;
 import io.muster.member.cluster.TokenCredential;
+import io.muster.member.token.Announcements;
+import io.muster.member.token.TokenClaim;
 import io.muster.testing.Eventually;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -157,6 +160,81 @@ class PublicationTest {
         assertEquals(404, put(signed(OWN, 1, 2)));
     }
 
+    @Test
+    void clusterRecreatesALostTokenFullAndSecret() throws Exception {
+        path = "/" + "0123456789abcdef".repeat(2);
+        assertEquals(401, claim(claimOf(OWN, 1).replace("127.0.0.1:2", "127.0.0.1:3")));
+        assertEquals(400, claim(signed(OWN, 1, 2)));
+        assertEquals(404, service.get(path).statusCode());
+
+        assertEquals(201, claim(claimOf(OWN, 1)));
+
+        String status = service.get(path + "/_status").body();
+        assertTrue(status.contains("\"state\":\"complete\"") && status.contains("\"secret\":true"), status);
+        assertEquals(200, admin("GET", ""));
+        assertEquals(401, claim(claimOf(OTHER, 2)));
+        assertEquals(412, claim(claimOf(OWN, 2)), "it is full");
+        assertEquals(200, put(signed(OWN, 2, 3)));
+    }
+
+    @Test
+    void claimEvictsWaitingMembersButLeavesAFullToken() throws Exception {
+        register();
+        assertEquals(412, claim(claimOf(OWN, 1)));
+        assertEquals(200, admin("PUT", "?size=2"));
+
+        assertEquals(201, claim(claimOf(OWN, 1)));
+
+        String listing = service.get(path).body();
+        assertTrue(listing.contains("=http://127.0.0.1:2") && !listing.contains(initial.format()), listing);
+        assertTrue(service.get(path + "/_config/size").body().contains("\"value\":\"1\""));
+    }
+
+    @Test
+    void deletedOrExpiredTokenStaysAwayUntilTheAdministratorReleasesIt() throws Exception {
+        register();
+        for (boolean deletes : List.of(true, false)) {
+            assertEquals(deletes ? 204 : 200, deletes ? admin("DELETE", "") : admin("POST", "/expire"));
+
+            assertEquals(401, claim(claimOf(OWN, 1)));
+            assertEquals(404, service.get(path).statusCode());
+
+            assertEquals(204, admin("DELETE", "/cluster"));
+            assertEquals(201, claim(claimOf(OWN, 1)));
+        }
+    }
+
+    @Test
+    void onlyTheClusterAnnouncesAndDiscoveryClientsDoNotSeeIt() throws Exception {
+        register();
+        assertEquals(401, announce(OWN, 1, at(3)), "no key is known yet");
+        assertEquals(201, put(signed(OWN, 1, 2)));
+        String listing = service.get(path + "?recursive=true").body();
+
+        assertEquals(401, announce(OTHER, 1, at(3)));
+        assertEquals(400, announce(OWN, 1, Collections.nCopies(33, at(3).getFirst())));
+        assertEquals(400, write("_moved", signed(OWN, 1, 2)));
+        assertEquals(201, announce(OWN, 1, at(3)));
+        assertEquals(412, announce(OWN, 1, at(4)));
+        assertEquals(200, announce(OWN, 2, List.of()));
+
+        assertEquals(401, service.send("DELETE", path + "/_moved", "").statusCode());
+        assertEquals(listing, service.get(path + "?recursive=true").body());
+    }
+
+    private String claimOf(TokenCredential credential, int sequence) {
+        var cluster = new PublishedCluster(initial.clusterId(), sequence, credential.key(), at(2));
+        return credential.sign(TokenClaim.of(cluster, path, 1).lines());
+    }
+
+    private int claim(String text) throws Exception {
+        return write("_claim", text);
+    }
+
+    private int announce(TokenCredential credential, int sequence, List<MemberInfo> members) throws Exception {
+        return write("_moved", credential.sign(new Announcements(initial.clusterId(), sequence, members).lines()));
+    }
+
     private void register() throws Exception {
         String key = path + "/" + initial.members().getFirst().hexId();
         assertEquals(201, service.send("PUT", key, "value=" + initial.format()).statusCode());
@@ -171,7 +249,11 @@ class PublicationTest {
     }
 
     private int put(String text) throws Exception {
-        return service.send("PUT", path + "/_cluster", "value=" + URLEncoder.encode(text, UTF_8))
+        return write("_cluster", text);
+    }
+
+    private int write(String key, String text) throws Exception {
+        return service.send("PUT", path + "/" + key, "value=" + URLEncoder.encode(text, UTF_8))
                 .statusCode();
     }
 

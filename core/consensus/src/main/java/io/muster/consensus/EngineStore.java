@@ -161,6 +161,13 @@ final class EngineStore implements RaftStore {
         }
     }
 
+    /// Flushes unless the log has the applied index, or no room for it.
+    void flushApplied() {
+        if (applied.getAsLong() > loggedApplied && hasRoomFor(0, 1)) {
+            flush();
+        }
+    }
+
     /// Saves whether this member lacks a log that other members have.
     void setLacking(boolean lacking) {
         onDisk(_ -> storage.setLacking(lacking));

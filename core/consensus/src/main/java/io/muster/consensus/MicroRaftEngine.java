@@ -238,6 +238,11 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     @Override
+    public void flushApplied() {
+        store.flushApplied();
+    }
+
+    @Override
     public void distrustLog() {
         emptyLog.distrust();
     }

@@ -109,6 +109,10 @@ public interface RaftEngine extends AutoCloseable {
     /// Returns once the log is durable up to an entry. For the engine's thread.
     void flushThrough(long index);
 
+    /// Makes it durable that the applied entries are committed, which otherwise waits for the next entry. For the
+    /// engine's thread.
+    void flushApplied();
+
     /// Treats this member as one that has lost its disk, see [EmptyLog]. For the engine's thread.
     void distrustLog();
 

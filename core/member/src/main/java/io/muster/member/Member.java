@@ -360,6 +360,11 @@ public final class Member implements MemberView, AutoCloseable {
         return parts.keyspace.propose(new Command.SetTokenCredential(credential));
     }
 
+    /// Ensures soon that a restart has the present state, even without a quorum.
+    public void saveCommitIndex() {
+        parts.engine.execute(parts.engine::flushApplied);
+    }
+
     @Override
     public ConditionList conditions() {
         return parts.conditions;

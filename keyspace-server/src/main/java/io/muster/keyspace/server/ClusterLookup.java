@@ -4,16 +4,17 @@ import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
-import io.muster.keyspace.server.bootstrap.DiscoveryUrl;
 import io.muster.keyspace.server.bootstrap.KnownCluster;
-import io.muster.keyspace.server.bootstrap.PublicationSlot;
-import io.muster.keyspace.server.bootstrap.UrlPublicationSlot;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.token.RemoteToken;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.member.cluster.PublishedCluster;
+import io.muster.member.token.TokenFailure;
+import io.muster.member.token.TokenKey;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,32 +67,22 @@ public final class ClusterLookup {
     ///
     /// @param attempts how often to ask a service that does not respond
     public static Optional<PublishedCluster> published(ServerConfig config, int attempts) throws InterruptedException {
-        if (!hasToken(config)) {
+        Optional<RemoteToken> token = RemoteToken.of(config);
+        if (token.isEmpty()) {
             return Optional.empty();
         }
         for (int attempt = 1; ; attempt++) {
-            try (PublicationSlot slot = slot(config)) {
-                return slot.read().cluster();
-            } catch (PublicationSlot.Failed e) {
-                if (attempt >= attempts || e.kind() != PublicationSlot.Kind.UNAVAILABLE) {
-                    LOG.info("discovery: cannot read the cluster's current addresses: {}", e.getMessage());
+            try {
+                return PublishedCluster.parse(
+                        token.get().read(TokenKey.CLUSTER).get().text());
+            } catch (ExecutionException e) {
+                TokenFailure failure = TokenFailure.of(e);
+                if (attempt >= attempts || failure.kind() != TokenFailure.Kind.UNAVAILABLE) {
+                    LOG.info("discovery: cannot read the cluster's current addresses: {}", failure.reason());
                     return Optional.empty();
                 }
             }
             Thread.sleep(Duration.ofSeconds(attempt));
-        }
-    }
-
-    /// The key with the cluster's current members, for a server that [#hasToken].
-    static PublicationSlot slot(ServerConfig config) throws PublicationSlot.Failed {
-        try {
-            if (config.source() instanceof ClusterSource.Discovery(String url, String proxy)) {
-                return new UrlPublicationSlot(DiscoveryUrl.parse(url), BootstrapHttp.open(Optional.ofNullable(proxy)));
-            }
-            return TokenDiscovery.slot((ClusterSource.Token) config.source());
-        } catch (StartFailure | IllegalArgumentException e) {
-            throw new PublicationSlot.Failed(
-                    PublicationSlot.Kind.UNSUPPORTED, "the discovery flags are invalid: " + e.getMessage());
         }
     }
 }

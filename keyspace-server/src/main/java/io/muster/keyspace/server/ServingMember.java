@@ -21,6 +21,7 @@ import io.muster.keyspace.server.config.BackupConfig;
 import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.pod.ScaleDown;
+import io.muster.keyspace.server.token.AddressPublisher;
 import io.muster.keyspace.server.v04.MachineChanges;
 import io.muster.keyspace.server.v04.MachineHeartbeat;
 import io.muster.keyspace.server.v04.MachineRemoval;
@@ -117,8 +118,6 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         var vitals = new VitalsSource(config, member, tls, policy, MachineMarks.of(config));
         ConditionList conditions = member.conditions();
         conditions.include(vitals::exposures);
-        publisher.ifPresent(
-                job -> conditions.include(() -> job.warning().stream().toList()));
         backup.ifPresent(job -> conditions.include(job::warnings));
         conditions.include(() -> tls.conditions(config.tls()));
         new ConditionMeters(conditions).bindTo(meters);

@@ -1,14 +1,9 @@
 package io.muster.keyspace.server;
 
-import io.muster.common.tls.UnusableTls;
 import io.muster.host.process.StartFailure;
-import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
-import io.muster.keyspace.server.bootstrap.DiscoveryEtcd;
-import io.muster.keyspace.server.bootstrap.EtcdPublicationSlot;
 import io.muster.keyspace.server.bootstrap.JoinResult;
-import io.muster.keyspace.server.bootstrap.PublicationSlot;
 import io.muster.keyspace.server.bootstrap.RegistrationCheck;
 import io.muster.keyspace.server.bootstrap.TokenJoin;
 import io.muster.keyspace.server.config.ServerConfig;
@@ -44,11 +39,6 @@ final class TokenDiscovery {
         return run(config, source, notice, TokenJoin::peek);
     }
 
-    /// The key with the cluster's current members.
-    static PublicationSlot slot(ClusterSource.Token source) throws StartFailure {
-        return new EtcdPublicationSlot(source, tls(source.etcd()));
-    }
-
     private interface Way<T> {
         T take(TokenJoin join) throws InterruptedException;
     }
@@ -57,19 +47,11 @@ final class TokenDiscovery {
             throws StartFailure, InterruptedException {
         try {
             MemberInfo self = InitialCluster.member(config.name(), config.peerUrls(), source.token());
-            try (TokenJoin join = new TokenJoin(source, tls(source.etcd()), Thread::sleep, notice, self)) {
+            try (TokenJoin join = new TokenJoin(source, source.etcd().clientTls(), Thread::sleep, notice, self)) {
                 return way.take(join);
             }
         } catch (IllegalArgumentException e) {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private static ClientTls tls(DiscoveryEtcd etcd) throws StartFailure {
-        try {
-            return etcd.believesAnybody() ? ClientTls.believingAnybody(etcd.tls()) : ClientTls.of(etcd.tls());
-        } catch (UnusableTls e) {
-            throw new StartFailure("cannot speak TLS with the discovery service: " + e.line(), e);
         }
     }
 }

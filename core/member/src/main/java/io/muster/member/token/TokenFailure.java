@@ -1,6 +1,7 @@
 package io.muster.member.token;
 
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 
 /// Why a request to a discovery service, or a job at its token, has failed.
 public final class TokenFailure extends RuntimeException {
@@ -15,7 +16,7 @@ public final class TokenFailure extends RuntimeException {
         FORBIDDEN,
         /// The service has no such key or request.
         UNSUPPORTED,
-        /// The service does not know the token.
+        /// The token is unknown or not full, and stays so.
         UNKNOWN
     }
 
@@ -28,8 +29,8 @@ public final class TokenFailure extends RuntimeException {
 
     /// The failure with which a future has completed.
     public static TokenFailure of(Throwable thrown) {
-        Throwable cause =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        boolean wrapped = thrown instanceof CompletionException || thrown instanceof ExecutionException;
+        Throwable cause = wrapped && thrown.getCause() != null ? thrown.getCause() : thrown;
         return cause instanceof TokenFailure failure ? failure : new TokenFailure(Kind.UNAVAILABLE, cause.toString());
     }
 

@@ -4,6 +4,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.member.token.TokenFailure.Kind;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -14,17 +15,17 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// 1. **The size becomes [TokenState#CLOSED].** Every client reads the size before it registers and again afterwards,
 ///    and gives up unless it is a number. So only those that have registered by now can get further.
-/// 2. **If they have filled the token,** their cluster may run, and the size is put back.
-/// 3. **Otherwise they wait, and are evicted.** Adding registrations would complete their list, in which they can be
-///    the majority. So their next event is an invalid registration, on which they give up; etcd 3.6 would ignore a
-///    deletion. Then all registrations are deleted.
+/// 2. **Those that wait get an invalid registration,** on which they give up. The cluster's own would complete
+///    their list, in which they can be the majority, and etcd 3.6 ignores a deletion.
+/// 3. **If they have filled the token before that,** their cluster may run, and the token is put back as it was.
+///    Otherwise the publication is written, and all registrations are deleted.
 /// 4. **The cluster's registrations are created,** and must be the first in a new listing.
 /// 5. **The size is set,** if it is still that of step 1. The token is open again, and full.
 ///
 /// An interrupted rebuild leaves the token closed, and the next one starts over. Its step 1 keeps the earlier one from
 /// step 5. It keeps none of the keys that the earlier one may still delete, and late creations come after its own.
 public final class TokenRebuild {
-    /// The invalid registration of step 3.
+    /// The invalid registration of step 2.
     public static final TokenKey EVICTION = new TokenKey("0");
 
     private static final String EVICTION_TEXT = "reclaimed=by-the-running-cluster";
@@ -41,21 +42,29 @@ public final class TokenRebuild {
         this.registrations = TokenClaim.parse(text).orElseThrow().registrations();
     }
 
+    /// Takes all steps, and fails at the first one that fails.
+    ///
     /// @param text a signed claim that [PublicationRules#claim] accepts in the state `before`
     public static CompletableFuture<Void> run(TokenService service, TokenState before, String text) {
         TokenRebuild rebuild = new TokenRebuild(service, before, text);
-        return service.replace(before.size(), TokenState.CLOSED)
-                .thenCompose(closed -> rebuild.list(closed).thenCompose(found -> rebuild.rebuild(closed, found)));
+        return service.replace(before.size(), TokenState.CLOSED).thenCompose(closed -> rebuild.list(closed)
+                .thenCompose(found -> rebuild.evict(closed, found))
+                .thenCompose(found -> rebuild.rebuild(closed, found)));
     }
 
     private CompletableFuture<Void> rebuild(TokenValue closed, List<TokenValue> found) {
-        if (before.members() > 0 && found.size() >= before.members()) {
-            return service.replace(closed, before.size().text()).thenAccept(_ -> {
-                throw new TokenFailure(Kind.OVERTAKEN, "the token has become full");
-            });
+        if (hasFilled(found)) {
+            return delete(found.stream().filter(TokenRebuild::isEviction).toList())
+                    .thenCompose(_ -> service.replace(closed, before.size().text()))
+                    .thenAccept(_ -> {
+                        throw new TokenFailure(Kind.OVERTAKEN, "the token has become full");
+                    });
         }
         return service.replace(before.publication(), text)
-                .thenCompose(_ -> evict(found))
+                // A client that lists its own registration must also list the invalid one.
+                .thenCompose(_ -> delete(found.stream()
+                        .sorted(Comparator.comparing(TokenRebuild::isEviction))
+                        .toList()))
                 .thenCompose(_ -> register())
                 .thenCompose(created -> list(closed).thenAccept(listed -> requireFirst(created, listed)))
                 .thenCompose(_ -> service.replace(closed, Integer.toString(registrations.size())))
@@ -72,12 +81,21 @@ public final class TokenRebuild {
         }));
     }
 
-    private CompletableFuture<Void> evict(List<TokenValue> found) {
-        if (found.isEmpty() || found.stream().anyMatch(value -> value.key().equals(EVICTION))) {
-            return delete(found);
+    /// Returns the registrations afterwards.
+    private CompletableFuture<List<TokenValue>> evict(TokenValue closed, List<TokenValue> found) {
+        if (found.isEmpty() || hasFilled(found) || found.stream().anyMatch(TokenRebuild::isEviction)) {
+            return CompletableFuture.completedFuture(found);
         }
-        return service.replace(TokenValue.absent(EVICTION), EVICTION_TEXT)
-                .thenCompose(eviction -> delete(found).thenCompose(_ -> service.delete(eviction)));
+        return service.replace(TokenValue.absent(EVICTION), EVICTION_TEXT).thenCompose(_ -> list(closed));
+    }
+
+    private boolean hasFilled(List<TokenValue> found) {
+        return before.members() > 0
+                && found.stream().takeWhile(value -> !isEviction(value)).count() >= before.members();
+    }
+
+    private static boolean isEviction(TokenValue value) {
+        return value.key().equals(EVICTION);
     }
 
     private CompletableFuture<Void> delete(List<TokenValue> values) {

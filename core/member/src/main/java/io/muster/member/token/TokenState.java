@@ -19,7 +19,7 @@ public record TokenState(TokenValue size, List<TokenValue> registrations, TokenV
         registrations = List.copyOf(registrations);
     }
 
-    /// @param values the keys that exist, with the registrations in the order of their creation
+    /// The token with these keys, which have the registrations in the order of their creation
     public static TokenState of(List<TokenValue> values) {
         return new TokenState(
                 find(values, TokenKey.SIZE),

@@ -1,6 +1,9 @@
 package io.muster.keyspace.server.bootstrap;
 
 import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
+import io.muster.host.process.StartFailure;
+import io.muster.http.tls.ClientTls;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +24,15 @@ public record DiscoveryEtcd(
     /// How long to wait: for a connection, for an answer, before a silent connection is pinged, and for the
     /// answer to that.
     public record Limits(Duration connect, Duration answer, Duration silence, Duration ping) {}
+
+    /// The client's side of TLS, from the files as they are now.
+    public ClientTls clientTls() throws StartFailure {
+        try {
+            return believesAnybody ? ClientTls.believingAnybody(tls) : ClientTls.of(tls);
+        } catch (UnusableTls e) {
+            throw new StartFailure("cannot speak TLS with the discovery service: " + e.line(), e);
+        }
+    }
 
     /// The endpoints as the user gave them.
     @Override

@@ -69,7 +69,7 @@ public final class TokenJoin implements AutoCloseable {
         this.members = Key.of(TokenErrors.REGISTRY + token + "/members");
     }
 
-    static EtcdClient connect(DiscoveryEtcd etcd, ClientTls tls) {
+    public static EtcdClient connect(DiscoveryEtcd etcd, ClientTls tls) {
         DiscoveryEtcd.Limits limits = etcd.limits();
         return new EtcdClient(new EtcdAccess(
                 etcd.endpoints(),
@@ -294,7 +294,7 @@ public final class TokenJoin implements AutoCloseable {
         }
     }
 
-    static <A> GrpcReply<A> reply(CompletableFuture<GrpcReply<A>> reply) throws InterruptedException {
+    private static <A> GrpcReply<A> reply(CompletableFuture<GrpcReply<A>> reply) throws InterruptedException {
         try {
             return reply.get();
         } catch (ExecutionException e) {

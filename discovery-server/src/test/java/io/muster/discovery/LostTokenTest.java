@@ -1,0 +1,157 @@
+package io.muster.discovery;
+
+import static io.muster.discovery.LocalNodes.founded;
+import static io.muster.discovery.LocalNodes.standing;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.discovery.LocalNodes.Place;
+import io.muster.keyspace.server.KeyspaceServer;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.token.RemoteToken;
+import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.member.token.TokenKey;
+import io.muster.member.token.TokenService;
+import io.muster.member.token.TokenState;
+import io.muster.member.token.TokenValue;
+import io.muster.testing.Eventually;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Whole members put their token back, at each kind of service.
+@Tag("integration")
+class LostTokenTest {
+    @TempDir
+    private Path directory;
+
+    private LocalService service;
+    private LocalNodes nodes;
+
+    @BeforeEach
+    void start() throws Exception {
+        service = LocalService.start("--data-dir=" + directory.resolve("service"));
+        nodes = new LocalNodes(directory);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        nodes.close();
+        service.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lostTokenComesBackAndLeadsToTheCluster(TokenKind kind) throws Exception {
+        TokenKind.Issued token = kind.issue(service, nodes, 1);
+        Place first = nodes.place("first");
+        KeyspaceServer member = founded(nodes.run(first, token.flags()));
+        TokenState before = awaitPublished(token);
+        member.close();
+
+        if (kind == TokenKind.URL || kind == TokenKind.V3) {
+            rebuildService();
+        } else {
+            for (TokenValue value : List.of(
+                    before.size(), before.publication(), before.registrations().getFirst())) {
+                remote(token).delete(value).get();
+            }
+        }
+        founded(nodes.run(first, token.flags()));
+
+        assertEquals(before.initial(), awaitPublished(token).initial());
+        standing(nodes.run(nodes.place("late"), token.flags("--discovery-fallback=proxy")));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void clusterTakesATokenOnWhichAMachineWaits(TokenKind kind) throws Exception {
+        Place first = nodes.place("first");
+        founded(nodes.run(first, List.of("--initial-cluster=" + first.registration())))
+                .close();
+        TokenKind.Issued token = kind.issue(service, nodes, 2);
+        var waiting = nodes.run(nodes.place("waiting"), token.flags("--discovery-fallback=exit"));
+        Eventually.await("its registration", () -> token.listing().call().contains("waiting="));
+
+        KeyspaceServer member = founded(nodes.run(first, token.flags()));
+
+        TokenState state = awaitPublished(token);
+        assertEquals(member.clusterId(), state.published().orElseThrow().clusterId());
+        assertEquals(
+                List.of(first.registration()),
+                state.registrations().stream().map(TokenValue::text).toList());
+        var _ = LocalNodes.refusal(waiting);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"URL", "V3"})
+    void recreationHasTheLimitsOfNewTokens(TokenKind kind) throws Exception {
+        TokenKind.Issued token = kind.issue(service, nodes, 1);
+        Place first = nodes.place("first");
+        founded(nodes.run(first, token.flags())).close();
+        String limit = kind == TokenKind.URL ? "--max-tokens" : "--max-new-tokens";
+        rebuildService(limit + "=1");
+        var _ = service.newToken(1);
+
+        String problem = awaitWarning(founded(nodes.run(first, token.flags()))).problem();
+
+        assertTrue(problem.contains("cannot be recreated") && problem.contains(limit), problem);
+        assertFalse(remote(token).read(TokenKey.SIZE).get().exists());
+    }
+
+    @Test
+    void serviceThatIsDownIsAConditionUntilItReturns() throws Exception {
+        TokenKind.Issued token = TokenKind.URL.issue(service, nodes, 1);
+        Place first = nodes.place("first");
+        founded(nodes.run(first, token.flags())).close();
+        String address = "127.0.0.1:" + service.server().port();
+        service.close();
+
+        KeyspaceServer member = founded(nodes.run(first, token.flags()));
+
+        Problem warning = awaitWarning(member);
+        assertFalse(warning.toString().matches("(?s).*[0-9a-f]{32}.*"), warning.toString());
+        service = LocalService.start("--addr", address, "--data-dir=" + directory.resolve("rebuilt"));
+        Eventually.await("the end of the warning", () -> member.warnings().isEmpty());
+        assertTrue(remote(token).read().get().isFull());
+    }
+
+    private void rebuildService(String... flags) throws Exception {
+        List<String> all = new ArrayList<>(List.of(flags));
+        all.addAll(List.of(
+                "--addr", "127.0.0.1:" + service.server().port(), "--data-dir=" + directory.resolve("rebuilt")));
+        service.close();
+        service = LocalService.start(all.toArray(String[]::new));
+    }
+
+    private static Problem awaitWarning(KeyspaceServer member) {
+        Problem warning = Eventually.await(
+                        "a warning", Duration.ofMinutes(1), member::warnings, found -> !found.isEmpty())
+                .getFirst();
+        assertEquals("discovery-token", warning.check());
+        return warning;
+    }
+
+    private static TokenState awaitPublished(TokenKind.Issued token) throws Exception {
+        TokenService remote = remote(token);
+        return Eventually.await(
+                "a full token with a publication",
+                Duration.ofMinutes(1),
+                () -> remote.read().get(),
+                state -> state.isFull() && state.published().isPresent());
+    }
+
+    private static TokenService remote(TokenKind.Issued token) throws Exception {
+        return RemoteToken.of(ServerConfig.parse(token.flags(), Map.of())).orElseThrow();
+    }
+}

@@ -1,0 +1,294 @@
+package io.muster.keyspace.server.token;
+
+import io.muster.common.cluster.Feature;
+import io.muster.host.loop.EventLoop;
+import io.muster.host.loop.Scheduler;
+import io.muster.http.client.WebClient;
+import io.muster.http.tls.ClientTls;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.JobStatus;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.member.Member;
+import io.muster.member.cluster.BootstrapHttp;
+import io.muster.member.cluster.PeerProbe;
+import io.muster.member.cluster.TokenCredential;
+import io.muster.member.token.TokenFailure;
+import io.muster.member.token.TokenFailure.Kind;
+import io.muster.member.token.TokenKey;
+import io.muster.member.token.TokenService;
+import io.muster.member.token.TokenState;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The job that keeps a member's discovery token full and current. It decides when a [TokenRound] runs, and reports
+/// the result to the member's conditions.
+///
+/// The leader writes each change at once. The other members do so later, because the leader may have no token in its
+/// flags. While nothing changes, a check reads only the publication, which any loss of the token takes with it.
+public final class AddressPublisher implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AddressPublisher.class);
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration FOLLOWER_DELAY = Duration.ofSeconds(5);
+    // Most elections end sooner.
+    private static final Duration LEADERLESS_DELAY = Duration.ofSeconds(2);
+    private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
+    private static final Duration LEADERLESS_CHECK = Duration.ofSeconds(10);
+    private static final Duration LEADER_CHECK = Duration.ofSeconds(20);
+    private static final Duration FOLLOWER_CHECK = Duration.ofMinutes(1);
+    private static final Duration FULL_CHECK = Duration.ofMinutes(5);
+    private static final Duration UNCHECKED_LIMIT = Duration.ofSeconds(10);
+
+    /// The job's access to the world outside its member.
+    ///
+    /// @param token the text that the IDs of initial members are derived from
+    /// @param probe asks peer URLs
+    /// @param credentials makes a new key pair
+    public record Setup(
+            TokenService service,
+            String token,
+            Function<List<String>, CompletableFuture<List<PeerProbe>>> probe,
+            Supplier<TokenCredential> credentials) {}
+
+    /// A token that was as it should be.
+    private record Settled(TokenState state, long readAt) {}
+
+    private final Member member;
+    private final Scheduler scheduler;
+    private final EventLoop loop;
+    private final JobStatus status;
+    private final TokenRound round;
+
+    // Only the loop uses these.
+    private @Nullable OwnCluster known;
+    private long changedAt;
+    private long beganAt;
+    private long due;
+    private boolean running;
+    private int attempts;
+    private int failures;
+    private boolean checked;
+    private @Nullable Settled settled;
+    private @Nullable Kind logged;
+    private @Nullable CompletableFuture<Void> requested;
+
+    public AddressPublisher(Member member, Setup setup) {
+        this.member = member;
+        this.scheduler = member.scheduler();
+        this.status = member.conditions().add(BackgroundJob.TOKEN);
+        this.loop = scheduler.newLoop("discovery-publisher", fault -> {
+            LOG.error("discovery: the job that publishes at the token has failed", fault);
+            status.died(fault);
+        });
+        this.round = new TokenRound(member, setup, loop);
+        this.beganAt = scheduler.nanoTime() - FIRST_RETRY.toNanos();
+    }
+
+    /// Present if the flags name a token.
+    public static Optional<AddressPublisher> of(ServerConfig config, Member member, ClientTls toPeers) {
+        return RemoteToken.of(config)
+                .map(token -> new AddressPublisher(
+                        member,
+                        new Setup(
+                                token,
+                                token.spelling(),
+                                urls -> probe(toPeers, urls),
+                                () -> TokenCredential.generate(new SecureRandom()))));
+    }
+
+    private static CompletableFuture<List<PeerProbe>> probe(ClientTls tls, List<String> peerUrls) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try (WebClient http = BootstrapHttp.toPeers(tls)) {
+                        return PeerProbe.at(http, peerUrls);
+                    } catch (InterruptedException e) {
+                        throw new TokenFailure(Kind.UNAVAILABLE, "interrupted");
+                    }
+                },
+                Thread.ofVirtual().name("discovery probe")::start);
+    }
+
+    public void start() {
+        loop.repeat(this::tick, TICK);
+        loop.repeat(this::reportUnchecked, UNCHECKED_LIMIT);
+        loop.start();
+    }
+
+    /// Checks the whole token soon, at most once a second, and repairs it. Completes once the member's conditions
+    /// have the result, or after the limit.
+    public CompletableFuture<Void> check(Duration limit) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        scheduler.after(limit.toNanos(), () -> done.complete(null));
+        loop.execute(() -> {
+            if (requested == null) {
+                requested = new CompletableFuture<>();
+            }
+            var _ = requested.thenRun(() -> done.complete(null));
+        });
+        return done;
+    }
+
+    @Override
+    public void close() {
+        loop.stop();
+    }
+
+    private void tick() {
+        long now = scheduler.nanoTime();
+        OwnCluster own = round.own();
+        if (!own.equals(known)) {
+            changed(own, now);
+        }
+        boolean wanted = requested != null ? now - beganAt >= FIRST_RETRY.toNanos() : now - due >= 0;
+        if (running || !wanted || (own.hasLeader() && !hasVersion())) {
+            return;
+        }
+        CompletableFuture<Void> request = requested;
+        requested = null;
+        running = true;
+        beganAt = now;
+        boolean mayWrite = own.role() != OwnCluster.Role.FOLLOWER || now - changedAt >= FOLLOWER_DELAY.toNanos();
+        var _ = attempt(request == null ? settled : null, mayWrite)
+                .whenComplete((result, thrown) -> loop.execute(() -> {
+                    ended(own, thrown == null ? result : Optional.empty(), thrown);
+                    if (request != null) {
+                        request.complete(null);
+                    }
+                }));
+    }
+
+    private void changed(OwnCluster own, long now) {
+        // After a restart without a quorum, a member has only what its log marks as committed.
+        if (known != null
+                && !(own.credential().equals(known.credential())
+                        && own.members().equals(known.members()))) {
+            member.saveCommitIndex();
+        }
+        known = own;
+        changedAt = now;
+        attempts = 0;
+        settled = null;
+        due = now + (own.hasLeader() ? 0 : LEADERLESS_DELAY.toNanos());
+    }
+
+    private CompletableFuture<Optional<Settled>> attempt(@Nullable Settled last, boolean mayWrite) {
+        long now = beganAt;
+        Supplier<CompletableFuture<Optional<Settled>>> full =
+                () -> round.run(mayWrite).thenApply(found -> found.map(state -> new Settled(state, now)));
+        if (last == null
+                || now - last.readAt() >= FULL_CHECK.toNanos()
+                || member.addresses().lacksPeers()) {
+            return full.get();
+        }
+        return round.setup()
+                .service()
+                .read(TokenKey.CLUSTER)
+                .thenComposeAsync(
+                        found -> found.equals(last.state().publication())
+                                ? CompletableFuture.completedFuture(Optional.of(last))
+                                : full.get(),
+                        loop::execute);
+    }
+
+    /// @param own what the member knew when the attempt began
+    private void ended(OwnCluster own, Optional<Settled> result, @Nullable Throwable thrown) {
+        running = false;
+        if (thrown != null) {
+            failed(TokenFailure.of(thrown));
+        } else if (result.isPresent() && round.own().canSign()) {
+            if (logged != null) {
+                LOG.info("discovery: the token leads to this cluster again");
+            }
+            checked = true;
+            failures = 0;
+            logged = null;
+            status.succeeded();
+        }
+        if (!own.equals(known)) {
+            return;
+        }
+        settled = result.orElse(null);
+        // A refused claim counts against the limit of new tokens of this address.
+        boolean refused = thrown != null && TokenFailure.of(thrown).kind() == Kind.UNKNOWN;
+        Duration longest =
+                switch (own.role()) {
+                    case LEADER -> refused ? FULL_CHECK : LEADER_CHECK;
+                    case FOLLOWER -> refused ? FULL_CHECK : FOLLOWER_CHECK;
+                    case LEADERLESS -> LEADERLESS_CHECK;
+                };
+        attempts = result.isPresent() && own.hasLeader() ? 0 : attempts + 1;
+        long pause = attempts == 0
+                ? longest.toNanos()
+                : Math.min(longest.toNanos(), FIRST_RETRY.toNanos() << Math.min(attempts - 1, 10));
+        // Members that have overtaken each other must not do so again.
+        due = scheduler.nanoTime() + pause - Math.floorMod(scheduler.random(), pause / 4);
+    }
+
+    private void failed(TokenFailure failure) {
+        Kind kind = failure.kind();
+        int tolerated =
+                switch (kind) {
+                    case OVERTAKEN -> 3;
+                    case UNAVAILABLE -> 1;
+                    case FORBIDDEN, UNSUPPORTED, UNKNOWN -> 0;
+                };
+        if (++failures <= tolerated) {
+            LOG.debug("discovery: cannot publish the members' addresses at the token yet: {}", failure.reason());
+            return;
+        }
+        checked = true;
+        report(failure.reason(), remedy(kind));
+        if (kind != logged) {
+            logged = kind;
+            LOG.warn(
+                    "discovery: cannot publish the members' addresses at the token: {}; {}",
+                    failure.reason(),
+                    remedy(kind));
+        }
+    }
+
+    private void reportUnchecked() {
+        if (member.status().leaderId() != 0 && !hasVersion()) {
+            report(
+                    "that needs cluster version " + Feature.MEMBER_PLAN.version(),
+                    "upgrade all members, and remove --max-cluster-version");
+        } else if (!checked) {
+            report(
+                    "the token has not been checked yet",
+                    "check that the member has a leader and reaches the discovery service");
+        }
+    }
+
+    private boolean hasVersion() {
+        return Feature.MEMBER_PLAN.isIn(member.cluster().version());
+    }
+
+    private void report(String reason, String remedy) {
+        status.failed(
+                "this cluster cannot publish at its discovery token, so new machines may not find it: " + reason,
+                remedy);
+    }
+
+    private static String remedy(Kind kind) {
+        return switch (kind) {
+            case UNAVAILABLE -> "restore the discovery service at its address, even with an empty disk; members retry";
+            case OVERTAKEN -> "stop whatever else writes to the token, such as a copy of this cluster";
+            case FORBIDDEN ->
+                "if one cluster or member is a copy of the other, stop the copy, and start it only without the token."
+                        + " Otherwise correct the discovery flags or, if the token is this cluster's, have the"
+                        + " service's administrator reset its key " + TokenKey.CLUSTER.name();
+            case UNSUPPORTED -> "correct the discovery flags, or upgrade the discovery service";
+            case UNKNOWN ->
+                "have the service's administrator upgrade the service or release the token. Or restart the members"
+                        + " with an unused token, which the cluster fills once it has a leader, and only then give it"
+                        + " to new machines";
+        };
+    }
+}

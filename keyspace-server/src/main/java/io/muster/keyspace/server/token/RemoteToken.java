@@ -1,0 +1,117 @@
+package io.muster.keyspace.server.token;
+
+import io.muster.host.process.StartFailure;
+import io.muster.keyspace.server.bootstrap.ClusterSource;
+import io.muster.keyspace.server.bootstrap.DiscoveryUrl;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.member.cluster.BootstrapHttp;
+import io.muster.member.token.TokenFailure;
+import io.muster.member.token.TokenFailure.Kind;
+import io.muster.member.token.TokenKey;
+import io.muster.member.token.TokenService;
+import io.muster.member.token.TokenState;
+import io.muster.member.token.TokenValue;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+/// The token in a server's flags. Each call has its own thread and connection, so an idle member holds no connection
+/// to a service that many clusters share. No failure names the token, because it is a secret.
+public final class RemoteToken implements TokenService {
+    private final String spelling;
+    private final Opener opener;
+    private final Pattern secrets;
+
+    private interface Opener {
+        TokenConnection open() throws StartFailure;
+    }
+
+    private interface Call<T> {
+        T on(TokenConnection connection) throws InterruptedException;
+    }
+
+    private RemoteToken(String spelling, Opener opener) {
+        this.spelling = spelling;
+        this.opener = opener;
+        String name = spelling.replaceAll("/+$", "").replaceAll(".*/", "");
+        this.secrets = Pattern.compile("[0-9a-f]{32}|(?<=/|token )" + Pattern.quote(name) + "(?![\\w-])");
+    }
+
+    /// Present if the flags name a token.
+    public static Optional<RemoteToken> of(ServerConfig config) {
+        return switch (config.source()) {
+            case ClusterSource.Discovery(String url, String proxy) ->
+                Optional.of(new RemoteToken(
+                        url,
+                        () -> new UrlTokenConnection(
+                                DiscoveryUrl.parse(url), BootstrapHttp.open(Optional.ofNullable(proxy)))));
+            case ClusterSource.Token token ->
+                Optional.of(new RemoteToken(token.token(), () -> EtcdTokenConnection.open(token)));
+            case ClusterSource.Listed _, ClusterSource.Alone _, ClusterSource.DnsRecords _, ClusterSource.V04Peers _ ->
+                Optional.empty();
+        };
+    }
+
+    /// The text that the IDs of initial members are derived from.
+    public String spelling() {
+        return spelling;
+    }
+
+    @Override
+    public CompletableFuture<TokenState> read() {
+        return call(connection -> {
+            TokenValue size = connection.read(TokenKey.SIZE);
+            List<TokenValue> registrations = connection.list();
+            TokenValue publication = connection.read(TokenKey.CLUSTER);
+            return new TokenState(size, registrations, publication, connection.read(TokenKey.MOVED));
+        });
+    }
+
+    @Override
+    public CompletableFuture<TokenValue> read(TokenKey key) {
+        return call(connection -> connection.read(key));
+    }
+
+    @Override
+    public CompletableFuture<TokenValue> replace(TokenValue before, String text) {
+        return call(connection -> connection.replace(before, text));
+    }
+
+    @Override
+    public CompletableFuture<Void> delete(TokenValue before) {
+        return call(connection -> {
+                    connection.delete(before);
+                    return before;
+                })
+                .thenAccept(_ -> {});
+    }
+
+    @Override
+    public CompletableFuture<Boolean> claim(String text) {
+        return call(connection -> connection.claim(text));
+    }
+
+    private <T> CompletableFuture<T> call(Call<T> call) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try (TokenConnection connection = open()) {
+                        return call.on(connection);
+                    } catch (InterruptedException | RuntimeException e) {
+                        TokenFailure failure = TokenFailure.of(e);
+                        throw new TokenFailure(
+                                failure.kind(),
+                                secrets.matcher(failure.reason()).replaceAll("TOKEN"));
+                    }
+                },
+                Thread.ofVirtual().name("discovery request")::start);
+    }
+
+    private TokenConnection open() {
+        try {
+            return opener.open();
+        } catch (StartFailure | IllegalArgumentException e) {
+            throw new TokenFailure(Kind.UNSUPPORTED, "the discovery flags are invalid: " + e.getMessage());
+        }
+    }
+}
