@@ -65,6 +65,10 @@ public final class FrameKind {
     /// connected to the member to remove.
     public static final byte ROLL_CALL_PRESENT = 31;
 
+    /// Request to the leader to withdraw the provisional voter, because a removal is about to be proposed. Has no
+    /// content. Needs cluster version 5.
+    public static final byte WITHDRAW_VOTE = 25;
+
     /// A damaged member's request for its repair, or the leader's consent. Contains 1 byte, which is 1 for a consent,
     /// the history ID and a number. Needs cluster version 4.
     public static final byte REPAIR = 26;

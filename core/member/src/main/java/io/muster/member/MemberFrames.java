@@ -8,6 +8,7 @@ import io.muster.member.health.MemoryQuorum;
 import io.muster.member.membership.LearnerSync;
 import io.muster.member.membership.RollCall;
 import io.muster.member.membership.SeenVersions;
+import io.muster.member.membership.VoteWithdrawal;
 import io.muster.member.repair.LogOffer;
 import io.muster.member.repair.RepairFrame;
 import io.muster.member.replica.MemberLinks;
@@ -26,6 +27,7 @@ record MemberFrames(
         MemoryQuorum memory,
         LearnerSync learners,
         RollCall rollCall,
+        VoteWithdrawal withdrawal,
         SeenVersions seenVersions,
         RepairTasks repairs,
         V3Replica v3) {
@@ -54,6 +56,7 @@ record MemberFrames(
                 case FrameKind.LEARNER_SYNC_IS -> learners.answered(frame.getLong(), frame.get() == 1);
                 case FrameKind.ROLL_CALL -> rollCall.asked(from, frame.getLong(), frame.getLong());
                 case FrameKind.ROLL_CALL_PRESENT -> rollCall.answered(from, frame.getLong(), frame.get() == 1);
+                case FrameKind.WITHDRAW_VOTE -> withdrawal.requested();
                 case FrameKind.SEEN_VERSIONS, FrameKind.SEEN_VERSIONS_ARE -> seenVersions.receive(from, kind, frame);
                 case FrameKind.REPAIR -> repairs.received(from, RepairFrame.decode(frame));
                 case FrameKind.LOG_OFFER -> repairs.received(from, LogOffer.decode(frame));

@@ -280,6 +280,7 @@ final class MemberParts {
                                     memory,
                                     members.learners,
                                     members.rollCall,
+                                    members.withdrawal,
                                     seenVersions,
                                     repairs,
                                     v3)::receive),

@@ -46,6 +46,7 @@ public final class MembershipTasks {
     public final KnownMembers known;
     public final LearnerSync learners;
     public final RollCall rollCall;
+    public final VoteWithdrawal withdrawal;
     private final Membership initial;
     private final ReconfigCheck reconfigCheck;
     private final RaftEngine engine;
@@ -130,6 +131,8 @@ public final class MembershipTasks {
                 election,
                 setup.scheduler());
         this.provisional = new ProvisionalVoter(store::members, store::cluster, known.founders());
+        this.withdrawal = new VoteWithdrawal(
+                initial.self().id(), engine, links, provisional, 2 * election.toNanos(), setup.scheduler());
         this.reconfiguration = new Reconfiguration(
                 initial.self().id(),
                 engine,
@@ -139,6 +142,7 @@ public final class MembershipTasks {
                 id -> engine.isSilent(id, election),
                 succession::holdsBack,
                 provisional,
+                withdrawal::isWanted,
                 known::thisMemberIsGone);
     }
 
@@ -255,7 +259,11 @@ public final class MembershipTasks {
     }
 
     private CompletableFuture<CommandOutcome> remove(long id, ReconfigCheck check, Proposal proposal) {
-        return ifSafe(new MemberChange.Remove(id), check, command -> onceDropped(id, proposal.propose(command)));
+        return ifSafe(
+                new MemberChange.Remove(id),
+                check,
+                active -> withdrawal.prepare(id, active),
+                command -> onceDropped(id, proposal.propose(command)));
     }
 
     private CompletableFuture<CommandOutcome> onceDropped(long id, CompletableFuture<CommandOutcome> decision) {
@@ -269,11 +277,17 @@ public final class MembershipTasks {
     }
 
     private CompletableFuture<CommandOutcome> ifSafe(MemberChange change, ReconfigCheck check, Proposal proposal) {
+        return ifSafe(change, check, _ -> true, proposal);
+    }
+
+    /// @param prepared whether a change that has passed may be proposed yet, given the active members
+    private CompletableFuture<CommandOutcome> ifSafe(
+            MemberChange change, ReconfigCheck check, Predicate<Set<Long>> prepared, Proposal proposal) {
         long subject = change instanceof MemberChange.Remove(long id) ? id : 0;
         return keyspace.barrier()
                 .thenCompose(failure -> failure.isPresent()
                         ? CompletableFuture.<CommandOutcome>completedFuture(failure.get())
-                        : rollCall.until(subject, attendance -> judge(change, check, attendance))
+                        : rollCall.until(subject, attendance -> judge(change, check, prepared, attendance))
                                 .thenCompose(checked -> checked.map(done -> done.verdict() == MemberVerdict.DONE
                                                 ? proposal.propose(done.command())
                                                 : reject(change, done.verdict()))
@@ -286,9 +300,16 @@ public final class MembershipTasks {
 
     private record Checked(MemberVerdict verdict, Command.ChangeMembers command) {}
 
-    private Optional<Checked> judge(MemberChange change, ReconfigCheck check, RollCall.Attendance attendance) {
+    private Optional<Checked> judge(
+            MemberChange change, ReconfigCheck check, Predicate<Set<Long>> prepared, RollCall.Attendance attendance) {
         var guard = new QuorumGuard(store.members().knowing(known.born()), establishedVoters(), attendance, check);
         MemberVerdict verdict = guard.verdict(change);
+        if (verdict == MemberVerdict.DONE && !prepared.test(attendance.active())) {
+            if (!attendance.timedOut()) {
+                return Optional.empty();
+            }
+            verdict = check == ReconfigCheck.NONE ? verdict : MemberVerdict.UNHEALTHY;
+        }
         return guard.isPremature(verdict, id -> id == initial.self().id() || links.isConnected(id))
                 ? Optional.empty()
                 : Optional.of(new Checked(

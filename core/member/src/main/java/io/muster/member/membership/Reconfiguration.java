@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
@@ -37,6 +38,7 @@ public final class Reconfiguration {
     private final LongPredicate silent;
     private final LongPredicate heldBack;
     private final ProvisionalVoter provisional;
+    private final BooleanSupplier removalPlanned;
     private final Runnable lastOneGone;
     private boolean underWay;
 
@@ -45,6 +47,7 @@ public final class Reconfiguration {
     /// @param connected whether a member is connected
     /// @param silent whether a member has stopped responding to this leader
     /// @param heldBack whether a new member must not get its vote yet
+    /// @param removalPlanned see [VoteWithdrawal#isWanted]
     /// @param lastOneGone called when the log of an earlier release has removed this member as the last one
     Reconfiguration(
             long self,
@@ -55,6 +58,7 @@ public final class Reconfiguration {
             LongPredicate silent,
             LongPredicate heldBack,
             ProvisionalVoter provisional,
+            BooleanSupplier removalPlanned,
             Runnable lastOneGone) {
         this.self = self;
         this.engine = engine;
@@ -64,6 +68,7 @@ public final class Reconfiguration {
         this.silent = silent;
         this.heldBack = heldBack;
         this.provisional = provisional;
+        this.removalPlanned = removalPlanned;
         this.lastOneGone = lastOneGone;
     }
 
@@ -105,6 +110,8 @@ public final class Reconfiguration {
         }
         if (removed.contains(self)) {
             afterWithdrawal(group, () -> leave(group, present));
+        } else if (removalPlanned.getAsBoolean()) {
+            provisional.in(group).ifPresent(id -> withdraw(group, id));
         } else {
             // It becomes a learner first, because `EmptyLog` relies on that in a group of two.
             provisional

@@ -40,6 +40,7 @@ class ReconfigurationTest {
             silent::contains,
             _ -> false,
             new ProvisionalVoter(() -> membership, () -> cluster, List.of(LEADER, 1L)),
+            () -> false,
             () -> {});
 
     /// Whoever is named is seen by clients, who then may switch off any one of three: the two others must be able to
@@ -123,6 +124,7 @@ class ReconfigurationTest {
                 _ -> false,
                 _ -> false,
                 new ProvisionalVoter(() -> membership, () -> cluster, List.of(LEADER, 1L)),
+                () -> false,
                 () -> {});
         twoVotersAnd(member(NEXT, ""));
         steps();
