@@ -5,6 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.muster.common.etcd.ClusterSecret;
+import io.muster.common.secret.DerivedCa;
+import io.muster.common.secret.SecretFile;
+import io.muster.common.secret.SecretSettings;
+import io.muster.common.secret.SecretTls;
 import io.muster.common.tls.TlsFiles;
 import io.muster.host.process.StartFailure;
 import io.muster.http.tls.ClientTls;
@@ -19,8 +26,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -110,6 +120,43 @@ class NewHistoryCheckTest {
             assertTrue(message.contains("/2") && message.contains("/3"), message);
         } finally {
             peers.stop(0);
+        }
+    }
+
+    @Test
+    void forcedStartIsRefusedBesideAMemberWithAWrongClock(@TempDir Path root) throws Exception {
+        Path file = Files.writeString(
+                root.resolve("secret"),
+                ClusterSecret.generate(new SecureRandom()).reveal());
+        var ahead = new SecretSettings(
+                new SecretFile(file), false, InstantSource.offset(InstantSource.system(), Duration.ofDays(40)));
+        HttpsServer peer = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        peer.setHttpsConfigurator(
+                new HttpsConfigurator(SecretTls.ofPort(ahead, DerivedCa.Port.PEER, List.of("127.0.0.1"))
+                        .context(_ -> {})));
+        peer.start();
+        try {
+            var identity = new MemberIdentity(
+                    7,
+                    1,
+                    List.of(
+                            new MemberInfo(1, "one", List.of("https://127.0.0.1:1"), List.of()),
+                            new MemberInfo(
+                                    2,
+                                    "two",
+                                    List.of("https://127.0.0.1:"
+                                            + peer.getAddress().getPort()),
+                                    List.of())));
+            ClientTls tls =
+                    ClientTls.of(SecretTls.ofPort(new SecretSettings(file, false), DerivedCa.Port.PEER, List.of()));
+
+            String message = String.valueOf(
+                    assertThrows(StartFailure.class, () -> NewHistoryCheck.ofForcedStart(identity, false, tls))
+                            .getMessage());
+
+            assertTrue(message.contains("may still run") && message.contains("40 to 50 days ahead"), message);
+        } finally {
+            peer.stop(0);
         }
     }
 
