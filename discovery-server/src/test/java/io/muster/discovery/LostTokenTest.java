@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -124,6 +126,35 @@ class LostTokenTest {
         service = LocalService.start("--addr", address, "--data-dir=" + directory.resolve("rebuilt"));
         Eventually.await("the end of the warning", () -> member.warnings().isEmpty());
         assertTrue(remote(token).read().get().isFull());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"URL", "V3", "ETCD_V2"})
+    void membersThatHaveAllMovedMeetAtTheToken(TokenKind kind) throws Exception {
+        TokenKind.Issued token = kind.issue(service, nodes, 2);
+        var starting = nodes.run(nodes.place("a"), token.flags());
+        List<KeyspaceServer> members = List.of(founded(nodes.run(nodes.place("b"), token.flags())), founded(starting));
+        var _ = awaitPublished(token);
+        members.forEach(KeyspaceServer::close);
+        if (kind == TokenKind.URL) {
+            rebuildService();
+        }
+
+        List<Place> moved = List.of(nodes.place("a"), nodes.place("b"));
+        for (Place place : moved) {
+            founded(nodes.run(place, token.flags()));
+        }
+
+        Set<String> urls = moved.stream().map(Place::peerUrl).collect(Collectors.toSet());
+        Eventually.await("the new addresses, and no announcements", () -> {
+            TokenState state = remote(token).read().get();
+            return state.published()
+                            .filter(found -> Set.copyOf(found.peerUrls()).equals(urls))
+                            .isPresent()
+                    && state.announced()
+                            .filter(found -> found.members().isEmpty())
+                            .isPresent();
+        });
     }
 
     private void rebuildService(String... flags) throws Exception {

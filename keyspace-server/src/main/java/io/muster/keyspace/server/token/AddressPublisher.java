@@ -45,6 +45,7 @@ public final class AddressPublisher implements AutoCloseable {
     private static final Duration FOLLOWER_CHECK = Duration.ofMinutes(1);
     private static final Duration FULL_CHECK = Duration.ofMinutes(5);
     private static final Duration UNCHECKED_LIMIT = Duration.ofSeconds(10);
+    private static final int REFUSALS_MAX = 5;
 
     /// The job's access to the world outside its member.
     ///
@@ -71,6 +72,7 @@ public final class AddressPublisher implements AutoCloseable {
     private long changedAt;
     private long beganAt;
     private long due;
+    private long writableAt;
     private boolean running;
     private int attempts;
     private int failures;
@@ -154,7 +156,8 @@ public final class AddressPublisher implements AutoCloseable {
         requested = null;
         running = true;
         beganAt = now;
-        boolean mayWrite = own.role() != OwnCluster.Role.FOLLOWER || now - changedAt >= FOLLOWER_DELAY.toNanos();
+        boolean mayWrite = (own.role() != OwnCluster.Role.FOLLOWER || now - changedAt >= FOLLOWER_DELAY.toNanos())
+                && (request != null || now - writableAt >= 0);
         var _ = attempt(request == null ? settled : null, mayWrite)
                 .whenComplete((result, thrown) -> loop.execute(() -> {
                     ended(own, thrown == null ? result : Optional.empty(), thrown);
@@ -173,6 +176,7 @@ public final class AddressPublisher implements AutoCloseable {
         }
         known = own;
         changedAt = now;
+        writableAt = now;
         attempts = 0;
         settled = null;
         due = now + (own.hasLeader() ? 0 : LEADERLESS_DELAY.toNanos());
@@ -208,6 +212,7 @@ public final class AddressPublisher implements AutoCloseable {
             }
             checked = true;
             failures = 0;
+            writableAt = beganAt;
             logged = null;
             status.succeeded();
         }
@@ -215,14 +220,9 @@ public final class AddressPublisher implements AutoCloseable {
             return;
         }
         settled = result.orElse(null);
-        // A refused claim counts against the limit of new tokens of this address.
-        boolean refused = thrown != null && TokenFailure.of(thrown).kind() == Kind.UNKNOWN;
-        Duration longest =
-                switch (own.role()) {
-                    case LEADER -> refused ? FULL_CHECK : LEADER_CHECK;
-                    case FOLLOWER -> refused ? FULL_CHECK : FOLLOWER_CHECK;
-                    case LEADERLESS -> LEADERLESS_CHECK;
-                };
+        Duration longest = !own.hasLeader()
+                ? LEADERLESS_CHECK
+                : own.role() == OwnCluster.Role.FOLLOWER && result.isPresent() ? FOLLOWER_CHECK : LEADER_CHECK;
         attempts = result.isPresent() && own.hasLeader() ? 0 : attempts + 1;
         long pause = attempts == 0
                 ? longest.toNanos()
@@ -242,6 +242,10 @@ public final class AddressPublisher implements AutoCloseable {
         if (++failures <= tolerated) {
             LOG.debug("discovery: cannot publish the members' addresses at the token yet: {}", failure.reason());
             return;
+        }
+        if (kind == Kind.UNKNOWN && failures > REFUSALS_MAX && round.own().hasLeader()) {
+            // Each claim counts against the service's limit of new tokens for this address. Reads continue.
+            writableAt = scheduler.nanoTime() + FULL_CHECK.toNanos();
         }
         checked = true;
         report(failure.reason(), remedy(kind));
