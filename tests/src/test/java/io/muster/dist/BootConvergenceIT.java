@@ -166,6 +166,9 @@ class BootConvergenceIT extends OnSystemdMachines {
         machine.shell("node-agent apply /srv/loop");
         assertStatus(machine, 1, "loop.service is in a restart loop");
         machine.shell("systemctl stop loop && node-agent apply /srv/moved");
+        machine.await("curl -s http://127.0.0.1:2379/v2/members", members -> members.contains("127.0.0.1:7001"));
+        machine.shell("export ETCDCTL_API=2 && etcdctl member update $(etcdctl member list | cut -d: -f1)"
+                + " http://127.0.0.1:7002");
         assertStatus(machine, 1, "etcdctl member update");
     }
 

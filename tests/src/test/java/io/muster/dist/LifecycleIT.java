@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 class LifecycleIT extends OnSystemdMachines {
     private static final int SIZE = 3;
     private static final int MACHINES = 8;
+    private static final int ADDRESSES = MACHINES + SIZE;
     private static final String BEATS = "/var/log/beats";
 
     /// Each run notes the time while it lasts. All containers have the same clock.
@@ -51,7 +52,7 @@ class LifecycleIT extends OnSystemdMachines {
         initial.getFirst()
                 .shell("cd /root && fleetctl submit beat@.service && fleetctl start --no-block beat@1 beat@2 beat@3");
         awaitUnits(1, 2, 3);
-        workstation.startWrites(MACHINES);
+        workstation.startWrites(ADDRESSES);
 
         for (int lost = 1; lost <= SIZE; lost++) {
             machine(lost).kill();
@@ -77,15 +78,44 @@ class LifecycleIT extends OnSystemdMachines {
         awaitCluster(6, 7, 8);
         awaitUnits(6, 7, 8);
 
-        workstation.assertNoWriteIsLost(machine(MACHINES));
+        allMachinesReturnAtNewAddresses(6, 7, 8);
+
+        workstation.assertNoWriteIsLost(machine(ADDRESSES));
         assertNoUnitRanTwice();
+    }
+
+    // No old address responds, so the members can meet only through the token.
+    private void allMachinesReturnAtNewAddresses(int... numbers) {
+        List<Container> all = IntStream.of(numbers).mapToObj(this::machine).toList();
+        String members = memberIds(all.getFirst());
+        Concurrently.forEach(all, Container::shutDown);
+        for (int number : numbers) {
+            machines.readdress(machine(number), number + SIZE);
+            booted.put(number + SIZE, Objects.requireNonNull(booted.remove(number)));
+        }
+        Concurrently.forEach(all, Container::startAgain);
+
+        int[] moved = IntStream.of(numbers).map(number -> number + SIZE).toArray();
+        awaitCluster(moved);
+        all.getFirst().await(listedHosts(2379), addresses(moved)::equals);
+        assertEquals(members, memberIds(all.getFirst()));
+        awaitUnits(moved);
+    }
+
+    private static String memberIds(Container machine) {
+        String ids =
+                machine.shell(LocalCurl.of("-fsS --retry 9", "/v2/members") + " | grep -o '\"id\":\"[0-9a-f]*' | sort");
+        assertEquals(SIZE, ids.lines().count(), ids);
+        return ids;
+    }
+
+    private static String listedHosts(int port) {
+        return LocalCurl.of("-sf", "/v2/members") + " | grep -o '[0-9.]*:" + port + "' | cut -d: -f1 | sort | xargs";
     }
 
     private void awaitCluster(int... numbers) {
         Container last = machine(numbers[numbers.length - 1]);
-        last.await(
-                LocalCurl.of("-sf", "/v2/members") + " | grep -o '[0-9.]*:2380' | cut -d: -f1 | sort | xargs",
-                addresses(numbers)::equals);
+        last.await(listedHosts(2380), addresses(numbers)::equals);
         String check = page.blockStarting("node-agent status");
         last.await(check, () -> last.exec("sh", "-ec", check), done -> done.exitCode() == 0);
     }

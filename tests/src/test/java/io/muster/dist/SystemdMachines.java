@@ -3,6 +3,7 @@ package io.muster.dist;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Capability;
+import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.RestartPolicy;
 import io.muster.testing.TestJvm;
 import java.io.IOException;
@@ -131,6 +132,22 @@ final class SystemdMachines implements AutoCloseable {
         Concurrently.forEach(machines, Container::shutDown);
         Concurrently.forEach(machines, Container::startAgain);
         machines.forEach(Container::awaitSystemd);
+    }
+
+    /// Gives a machine that is shut down the address of another number, as DHCP may.
+    void readdress(Container machine, int number) {
+        DockerEngine.client()
+                .disconnectFromNetworkCmd()
+                .withContainerId(machine.id())
+                .withNetworkId(network.network().getId())
+                .exec();
+        DockerEngine.client()
+                .connectToNetworkCmd()
+                .withContainerId(machine.id())
+                .withNetworkId(network.network().getId())
+                .withContainerNetwork(new ContainerNetwork()
+                        .withIpamConfig(new ContainerNetwork.Ipam().withIpv4Address(address(number))))
+                .exec();
     }
 
     private static String hostname(int number) {

@@ -6,6 +6,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.member.Member;
 import io.muster.member.MemberStatus;
+import io.muster.member.peer.AddressStatus;
 import io.muster.member.peer.DialFailure;
 import java.util.Collections;
 import java.util.List;
@@ -23,11 +24,15 @@ record MemberCondition(ServerConfig config, Member member) {
         if (member.engineStall().compareTo(MemberStatus.STALL_MAX) > 0) {
             return new ServiceCondition(Level.FAILED, "the member makes no progress; restart it");
         }
+        AddressStatus addresses = member.addresses();
+        boolean hasLeader = member.status().leaderId() != 0;
+        if (addresses.moved() || addresses.obstacle().isPresent()) {
+            return moving(addresses, hasLeader);
+        }
         List<MemberInfo> members = member.members();
         Optional<MemberInfo> self =
                 members.stream().filter(each -> each.id() == member.id()).findFirst();
         Optional<String> moved = self.flatMap(this::changedAddress);
-        boolean hasLeader = member.status().leaderId() != 0;
         // With a leader and other members, the listed address evidently still works.
         if (moved.isPresent() && (!hasLeader || members.size() == 1)) {
             return new ServiceCondition(Level.FAILED, moved.get());
@@ -44,6 +49,18 @@ record MemberCondition(ServerConfig config, Member member) {
                                 Level.NOTE,
                                 "the member is a learner; to give it a vote, run etcdctl member promote " + id())
                         : new ServiceCondition(Level.OK, "member " + id() + " has a leader"));
+    }
+
+    private ServiceCondition moving(AddressStatus addresses, boolean hasLeader) {
+        // With a leader, the member serves although it is not listed at its new address.
+        Level level = hasLeader ? Level.NOTE : Level.WAITING;
+        return addresses
+                .obstacle()
+                .map(found -> new ServiceCondition(
+                        found.needsOperator() ? Level.FAILED : level, found.problem() + "; " + found.remedy()))
+                .orElseGet(() -> new ServiceCondition(
+                        level,
+                        hasLeader ? "the member is moving to " + String.join(",", config.peerUrls()) : noLeader()));
     }
 
     private boolean isJoining(MemberInfo self) {

@@ -55,12 +55,14 @@ class ConditionTest {
     }
 
     @Test
-    void aMemberAtANewAddressFailsUntilItIsUpdated() throws Exception {
+    void aMemberThatNobodyReachesAtItsNewAddressSaysSo() throws Exception {
         String id = three.self().hexId();
         three.close();
         Place moved = servers.place("third");
-        KeyspaceServer returned = servers.start(moved, cluster.replace(third.listed(), moved.listed()));
-        await(returned, Level.FAILED, "etcdctl member update " + id + " " + moved.peerUrl());
+        String mistyped =
+                "--initial-advertise-peer-urls=" + servers.place("nobody").peerUrl();
+        KeyspaceServer returned = servers.start(moved, mistyped);
+        await(returned, Level.WAITING, "no other member reaches this one at its new peer URL");
         awaitDiagnosis("runs and connects from 127.0.0.1", "etcdctl member update " + id);
 
         String body = "{\"peerURLs\":[\"" + moved.peerUrl() + "\"]}";
@@ -69,7 +71,10 @@ class ConditionTest {
                 () -> servers.send("PUT", first, "/v2/members/" + id, "application/json", body)
                                 .statusCode()
                         == 204);
-        await(returned, Level.OK, "");
+        await(returned, Level.NOTE, "the cluster lists it at " + moved.peerUrl());
+
+        returned.close();
+        await(servers.start(moved), Level.OK, "");
     }
 
     @Test

@@ -265,7 +265,7 @@ final class MemberChecks {
             warning(
                     "peer-url",
                     "waits for its new peer URL, which another member still has",
-                    "start that member after etcdctl readdress, or remove it");
+                    "start that member at its own new address, or remove it");
         } else if (!vitals.peerUrls().isEmpty()
                 && !Set.copyOf(vitals.peerUrls())
                         .equals(Set.copyOf(member.info().peerUrls()))) {

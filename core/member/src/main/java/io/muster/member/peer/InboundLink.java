@@ -205,8 +205,8 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
         if (ignoredLooks == LOOKS_BEFORE_WARNING) {
             LOG.warn(
                     "ignoring the process that connects as member {} from {}: it has not been reached at that member's"
-                            + " peer URL. If it runs on a copy of the data directory, stop it; if the member has moved, run"
-                            + " etcdctl member update; otherwise open the member's peer port",
+                            + " peer URL. If it runs on a copy of the data directory, stop it; if the member has moved, its"
+                            + " log says why it waits; otherwise open the member's peer port",
                     peer(),
                     getEndPoint().getRemoteSocketAddress());
         }

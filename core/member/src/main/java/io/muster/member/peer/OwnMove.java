@@ -3,6 +3,8 @@ package io.muster.member.peer;
 import io.muster.member.peer.AddressReport.Stage;
 import io.muster.member.peer.AddressStatus.Obstacle;
 import io.muster.member.peer.AddressSurvey.Rival;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +17,7 @@ import org.slf4j.LoggerFactory;
 /// guards it.
 final class OwnMove {
     private static final Logger LOG = LoggerFactory.getLogger(OwnMove.class);
+    private static final long LOG_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final PeerSettings settings;
     private final Residence residence;
@@ -25,12 +28,17 @@ final class OwnMove {
     private boolean unrivalled;
     private @Nullable Long countedSince;
     private @Nullable Obstacle obstacle;
+    private long obstacleSince;
+    private @Nullable Obstacle logged;
 
     OwnMove(PeerSettings settings, Executor disk) {
         this.settings = settings;
         this.residence = settings.residence();
         this.disk = disk;
         this.id = Long.toHexString(settings.selfId());
+        if (residence.followsFlags() && residence.addresses().phase() == AddressRecord.Phase.COPY) {
+            LOG.error("{}; {}", copy().problem(), copy().remedy());
+        }
     }
 
     Stage stage() {
@@ -87,14 +95,15 @@ final class OwnMove {
         Rival rival = survey.rival().orElse(null);
         boolean certain = isCertain(rival, now);
         if (stage == Stage.SETTLED) {
-            obstacle = rival != null && (certain || rival instanceof Rival.Listed) ? describe(rival) : null;
+            report(rival != null && (certain || rival instanceof Rival.Listed) ? describe(rival) : null, now);
         } else if (stage != Stage.COPY && rival != null && certain) {
             LOG.error(
-                    "{}; this data directory is a copy, and takes no part in the cluster",
-                    describe(rival).problem());
+                    "{}, so this data directory is an outdated copy; {}",
+                    describe(rival).problem(),
+                    copy().remedy());
             save(residence.addresses().asCopy());
         } else if (stage != Stage.COPY) {
-            advance(survey, rival);
+            advance(survey, rival, now);
         }
     }
 
@@ -109,7 +118,7 @@ final class OwnMove {
         return now - since > settings.patience().multipliedBy(4).toNanos();
     }
 
-    private void advance(AddressSurvey survey, @Nullable Rival rival) {
+    private void advance(AddressSurvey survey, @Nullable Rival rival, long now) {
         if (keepsListing(survey)) {
             save(residence.addresses().settledAt(0));
             forget();
@@ -117,13 +126,15 @@ final class OwnMove {
         }
         // A newcomer must not unseat a process that may already have voted.
         if (rival != null && (!cleared || rival instanceof Rival.Listed)) {
-            stop(describe(rival));
+            stop(describe(rival), now);
         } else if (survey.dropsTls()) {
-            stop(new Obstacle(
-                    true,
-                    "the member does not move from " + text(listed()) + " to " + text(configured())
-                            + ", which has no TLS",
-                    "use https in --initial-advertise-peer-urls, or run " + update()));
+            stop(
+                    new Obstacle(
+                            true,
+                            "the member does not move from " + text(listed()) + " to " + text(configured())
+                                    + ", which has no TLS",
+                            "use https in --initial-advertise-peer-urls, or run " + update()),
+                    now);
         } else {
             unrivalled = true;
             boolean met =
@@ -132,20 +143,32 @@ final class OwnMove {
                 LOG.info("no other process runs as this member; moving from {} to {}", listed(), configured());
                 cleared = true;
             }
-            obstacle = !met ? alone(survey) : survey.confirmsOwnUrl() ? null : unreached();
+            report(!met ? alone(survey) : survey.confirmsOwnUrl() ? null : unreached(), now);
         }
     }
 
-    // Without a record, a listed URL that still works is taken for the operator's choice.
+    // A listed URL that works stays if an operator has set it, or may have before the record was begun.
     private boolean keepsListing(AddressSurvey survey) {
-        return residence.addresses().phase() == AddressRecord.Phase.DIFFERENT
+        AddressRecord record = residence.addresses();
+        return (record.phase() == AddressRecord.Phase.DIFFERENT || Collections.disjoint(listed(), record.used()))
                 && !Set.copyOf(listed()).equals(Set.copyOf(configured()))
                 && survey.isReachedAt(listed());
     }
 
-    private void stop(Obstacle found) {
+    private void stop(Obstacle found, long now) {
         cleared = false;
         unrivalled = false;
+        report(found, now);
+    }
+
+    // Every move meets obstacles for a round or two.
+    private void report(@Nullable Obstacle found, long now) {
+        if (found != null && !found.equals(obstacle)) {
+            obstacleSince = now;
+        } else if (found != null && now - obstacleSince > LOG_NANOS && !found.equals(logged)) {
+            logged = found;
+            LOG.warn("{}; {}", found.problem(), found.remedy());
+        }
         obstacle = found;
     }
 

@@ -171,6 +171,20 @@ public final class PeerSearch {
         return found == null ? 0 : found.report().process();
     }
 
+    /// Whether the process at a URL is believed when it reports this member's removal. One at an unlisted URL
+    /// may belong to a forced copy, unless it has committed that URL in this member's history.
+    boolean mayReportRemoval(long member, String url) {
+        List<String> listed = cluster.peerUrls(member);
+        Located found = admitted.get(member);
+        return listed.isEmpty()
+                || listed.contains(url)
+                || (found != null
+                        && found.url().equals(url)
+                        && found.report().stage() == Stage.SETTLED
+                        && found.report().history() != 0
+                        && found.report().history() == cluster.history());
+    }
+
     /// This member's new URLs, once it has ruled out that it is a copy.
     List<String> claimedUrls() {
         return claimed;
@@ -290,7 +304,10 @@ public final class PeerSearch {
         next.values().removeIf(unlisted.and(survey::keeps).negate());
         for (Located found : survey.found()) {
             long member = found.report().member();
-            if (!next.containsKey(member) && unlisted.test(found) && survey.admits(found)) {
+            Located known = next.get(member);
+            if (known != null && known.url().equals(found.url())) {
+                next.put(member, found);
+            } else if (known == null && unlisted.test(found) && survey.admits(found)) {
                 LOG.info("found member {} at its new peer URL {}", Long.toHexString(member), found.url());
                 next.put(member, found);
             }

@@ -338,8 +338,7 @@ public final class SocketLinks implements PeerLinks {
     }
 
     private void responded(long id, String url, int verdict, String reason) {
-        // A URL from a hello may be that of a copy, whose cluster has removed this member.
-        if (verdict == Hello.GONE && !knownUrls(id).isEmpty() && !knownUrls(id).contains(url)) {
+        if (verdict == Hello.GONE && !search.mayReportRemoval(id, url)) {
             return;
         }
         if (verdict == Hello.GONE || Hello.isMisdirected(reason)) {

@@ -420,8 +420,7 @@ public final class SimulatedNetwork {
                 return;
             }
             if (there.settings.cluster().isGone(settings.selfId())) {
-                List<String> listed = settings.cluster().peerUrls(to);
-                if (listed.isEmpty() || listed.contains(url)) {
+                if (search.mayReportRemoval(to, url)) {
                     displaced.add(to);
                     removal.received(to, Hello.GONE);
                 }

@@ -148,6 +148,21 @@ class MovedMemberTest {
         assertFalse(script.member(1).member().isConnected(3));
     }
 
+    @Test
+    void aMemberThatWasRemovedWhileAllMovedLearnsOfIt() {
+        bootstrap();
+        world.addresses().perform(Move.of(0, Move.Kind.HINTS));
+        for (int member = 1; member <= 3; member++) {
+            world.addresses().perform(Move.of(0, Move.Kind.MOVE, member, 50 + member));
+        }
+        script.start(1, 2);
+        var _ = script.await(MemberProbe.change(script.leader().member(), new MemberChange.Remove(3)));
+
+        script.start(3);
+
+        script.await("its exit", script.member(3)::hasLeft);
+    }
+
     /// The copies have formed their cluster out of reach, and then become known, as through a shared token.
     @Test
     void aClusterFromCopiesOfAllDisksLendsNoMember() {

@@ -1,0 +1,79 @@
+package io.muster.member.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.member.peer.AddressReport.Listing;
+import io.muster.member.peer.AddressReport.Stage;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Ann lists Ben at a URL with TLS, and a process with his ID responds elsewhere.
+class AddressSurveyTest {
+    private static final long ANN = 0xa;
+    private static final long BEN = 0xb;
+    private static final String OLD = "https://old:2380";
+    private static final String NEW = "https://new:2380";
+    private static final String PLAIN = "http://new:2380";
+    private static final AddressReply ABSENT = new AddressReply.Absent();
+    private static final AddressReport OWN = report(0xC1, 7, ANN, Stage.SETTLED, "https://ann:2380");
+
+    @Test
+    void itCountsOnlyIfTheListedUrlIsVacant() {
+        assertTrue(admits(NEW, ben(NEW), ABSENT));
+        assertTrue(admits(NEW, ben(NEW), new AddressReply.Found(report(0xC1, 7, 0xc, Stage.MOVING, OLD))));
+        assertFalse(admits(NEW, ben(NEW), new AddressReply.Unclear("TLS: unknown CA")));
+    }
+
+    @Test
+    void itMustHaveTheClusterIdAndTheHistory() {
+        assertFalse(admits(NEW, report(0xC2, 7, BEN, Stage.MOVING, NEW), ABSENT));
+        assertFalse(admits(NEW, report(0xC1, 8, BEN, Stage.MOVING, NEW), ABSENT));
+    }
+
+    @Test
+    void itMustHaveLookedForARivalAndRespondAtItsOwnUrl() {
+        assertFalse(admits(NEW, report(0xC1, 7, BEN, Stage.CHECKING, NEW), ABSENT));
+        assertFalse(admits("https://relay:2380", ben(NEW), ABSENT));
+    }
+
+    @Test
+    void neitherSideGivesUpTls() {
+        assertFalse(admits(PLAIN, ben(PLAIN), ABSENT));
+        assertTrue(new AddressSurvey(ben(PLAIN), Map.of()).dropsTls());
+        assertFalse(new AddressSurvey(ben(NEW), Map.of()).dropsTls());
+    }
+
+    @Test
+    void aReportSurvivesItsEncoding() throws IOException {
+        assertEquals(OWN, AddressCalls.decode(AddressCalls.encode(OWN)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "null", "[]", "{}", "{\"process\":1,\"stage\":\"MOVING\",\"urls\":[null]}"})
+    void aMalformedReportIsRejected(String json) {
+        assertThrows(IOException.class, () -> AddressCalls.decode(json.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static boolean admits(String url, AddressReport there, AddressReply atListedUrl) {
+        var survey = new AddressSurvey(OWN, Map.of(url, new AddressReply.Found(there), OLD, atListedUrl));
+        return survey.found().stream().filter(each -> each.url().equals(url)).anyMatch(survey::admits);
+    }
+
+    private static AddressReport ben(String url) {
+        return report(0xC1, 7, BEN, Stage.MOVING, url);
+    }
+
+    private static AddressReport report(long cluster, long history, long member, Stage stage, String url) {
+        List<Listing> members = List.of(new Listing(ANN, List.of("https://ann:2380")), new Listing(BEN, List.of(OLD)));
+        return new AddressReport(
+                cluster, history, member, member, 10, stage, List.of(url), List.of(url, OLD), members, List.of());
+    }
+}
