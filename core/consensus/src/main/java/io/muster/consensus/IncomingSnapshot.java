@@ -186,7 +186,8 @@ final class IncomingSnapshot {
         return lacksSpace;
     }
 
-    /// Call when the member has applied an entry, and so waits for no snapshot. May be called from any thread.
+    /// Call when the member has applied an entry, and so waits for no snapshot. May be called from any
+    /// thread.
     void forgetShortage() {
         if (lacksSpace) {
             lacksSpace = false;

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Reports the jobs of the engine's thread whose work stays undone. They retry at every tick and have no single
-/// failure to report, so each is judged by its result.
+/// Reports the jobs of the engine's thread whose work stays undone. They retry at every tick and have no
+/// single failure to report, so each is judged by its result.
 final class OverdueWork {
     private static final String READ_LOGS =
             "read this member's log and the leader's; if this persists, restart the leader";

@@ -155,7 +155,8 @@ public final class Storage implements AutoCloseable {
         }
     }
 
-    /// Repeats a failed [#remember] or [#requireVersion], on their thread. The callers of the other saves retry.
+    /// Repeats a failed [#remember] or [#requireVersion], on their thread. The callers of the other saves
+    /// retry.
     public void retrySaves() {
         try {
             if (unsaved.contains(MEMBERS)) {

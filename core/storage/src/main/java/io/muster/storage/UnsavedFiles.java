@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/// The small files of a data directory whose last write has failed. A full disk must not stop the member for them.
+/// The small files of a data directory whose last write has failed. A full disk must not stop the member for
+/// them.
 final class UnsavedFiles {
     interface Write {
         void run() throws IOException;

@@ -12,8 +12,9 @@ import java.util.Optional;
 
 /// Finds the marks by which `etcdctl doctor` recognizes two members on one machine.
 ///
-/// A container counts as a machine, because its host cannot be seen, except for a pod's node. So does a member on
-/// loopback, which can only be part of a trial on one host. `/etc/machine-id` is no mark: cloned images share it.
+/// A container counts as a machine, because its host cannot be seen, except for a pod's node. So does a
+/// member on loopback, which can only be part of a trial on one host. `/etc/machine-id` is no mark: cloned
+/// images share it.
 final class MachineMarks {
     private MachineMarks() {}
 

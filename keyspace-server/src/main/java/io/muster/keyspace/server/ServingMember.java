@@ -121,6 +121,9 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         backup.ifPresent(job -> conditions.include(job::warnings));
         conditions.include(() -> tls.conditions(config.tls()));
         new ConditionMeters(conditions).bindTo(meters);
+        var scaleDown = new CompletableFuture<Optional<ScaleDown>>();
+        ReplacementRehearsal.of(config, member, tls.toPeers(), publisher, scaleDown)
+                .ifPresent(member::healWith);
         member.report(vitals);
         new CertificateMeters(tls::expiries).bindTo(meters);
         Optional<SecretUpkeep> secret = SecretUpkeep.begin(
@@ -168,6 +171,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         ReadyLog ready = new ReadyLog(member, config, launch.machine().scheduler(), api::v3Loaded, conditions::current);
         ready.logWhenReady();
         publisher.ifPresent(AddressPublisher::start);
+        scaleDown.complete(ScaleDown.begin(config, member, launch.machine().halt()));
         return new ServingMember(
                 member,
                 Optional.of(new Services(
@@ -184,7 +188,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                         secret,
                         config.tls().secret().map(given -> new RotationCatchUp(config, given, member)),
                         backup,
-                        ScaleDown.begin(config, member, launch.machine().halt()))));
+                        scaleDown.join())));
     }
 
     @Override

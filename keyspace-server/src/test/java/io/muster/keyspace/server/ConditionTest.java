@@ -3,11 +3,14 @@ package io.muster.keyspace.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.os.ServiceCondition;
 import io.muster.common.os.ServiceCondition.Level;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.keyspace.wire.Diagnosis;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.testing.Eventually;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -120,6 +123,18 @@ class ConditionTest {
         one.close();
         two.close();
         await(fallback, Level.FAILED, "reaches no member");
+    }
+
+    @Test
+    void anErrorAmongItsConditionsFailsAServerThatOtherwiseWorks() {
+        var working = new ServiceCondition(Level.OK, "it has a leader");
+        var warning = new Problem(false, "a", "", "slow", "wait");
+        var error = new Problem(true, "b", "", "dead", "restart");
+
+        assertEquals(working, ConditionReporter.withErrors(working, List.of(warning)));
+        assertEquals(
+                new ServiceCondition(Level.FAILED, "dead; restart"),
+                ConditionReporter.withErrors(working, List.of(warning, error)));
     }
 
     private void awaitDiagnosis(String... parts) {

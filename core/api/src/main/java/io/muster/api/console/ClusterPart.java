@@ -21,16 +21,21 @@ record ClusterPart(
         List<Problem> findings) {
     /// @param hasLeader whether the group has one
     /// @param lastChange the index of the keyspace
+    /// @param fragile see `Examination.isFragile`
     static ClusterPart of(
             List<MemberRow> members,
             boolean hasLeader,
             Divergence divergence,
             long clusterId,
             long lastChange,
-            List<Problem> findings) {
+            List<Problem> findings,
+            boolean fragile) {
         State state = divergence.equals(Divergence.NONE) ? availability(members, hasLeader) : diverged(divergence);
         if (state.state().equals("complete") && findings.stream().anyMatch(Problem::error)) {
             state = new State("waiting", "Degraded", "The cluster has a problem", "See the findings for details.");
+        } else if (state.state().equals("complete") && fragile) {
+            state = new State(
+                    "waiting", "Degraded", "The cluster may not tolerate a failure", "See the findings for details.");
         }
         return new ClusterPart(
                 state.state(),

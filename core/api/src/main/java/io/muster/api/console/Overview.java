@@ -52,6 +52,7 @@ final class Overview {
                 cluster.divergence(),
                 member.clusterId(),
                 member.keyspace().index(),
-                cluster.findings());
+                cluster.findings(),
+                cluster.isFragile());
     }
 }

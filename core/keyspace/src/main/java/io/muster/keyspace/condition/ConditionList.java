@@ -29,7 +29,8 @@ public final class ConditionList {
 
     /// Adds conditions that follow from the current state, such as those of the setup.
     ///
-    /// @param source must not block; the names of its checks must be constants, because they are metric labels
+    /// @param source must not block; the names of its checks must be constants, because they are metric
+    ///     labels
     public void include(Supplier<List<Problem>> source) {
         sources.add(source);
     }

@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// One job's entry in a [ConditionList]. The job reports each attempt, from any thread, and does its own logging.
+/// One job's entry in a [ConditionList]. The job reports each attempt, from any thread, and does its own
+/// logging.
 public final class JobStatus {
     private final BackgroundJob job;
     private final LongSupplier nanoTime;
@@ -53,7 +54,8 @@ public final class JobStatus {
                 "restart the server, and report the stack trace in its log");
     }
 
-    /// Wraps the body of the job's thread, so that an exception that ends it is reported before it propagates.
+    /// Wraps the body of the job's thread, so that an exception that ends it is reported before it
+    /// propagates.
     public Runnable guard(Runnable body) {
         return () -> {
             try {

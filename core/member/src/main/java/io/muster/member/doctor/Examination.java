@@ -116,13 +116,19 @@ public record Examination(
                 .toList();
     }
 
-    /// Whether this alone is `no problems found`: the cluster survives the loss of any one machine and, where
-    /// healing is configured, replaces it.
+    /// Whether this alone is `no problems found`: the cluster survives the loss of any one machine and,
+    /// where healing is configured, replaces it.
     public boolean givesPromise() {
         return findings().isEmpty() && notes().isEmpty();
     }
 
-    /// The limits of a cluster that is as its operator has set it up. They are no problems, but rule out the promise.
+    /// Whether the loss of one machine may stop the cluster, even if all members work now.
+    public boolean isFragile() {
+        return !SurvivalChecks.of(this).isEmpty();
+    }
+
+    /// The limits of a cluster that is as its operator has set it up. They are no problems, but rule out the
+    /// promise.
     public List<Problem> notes() {
         return SurvivalChecks.notes(this);
     }

@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The second half of the promise: where healing is configured, a new machine replaces any lost one. It must find
-/// a surviving voter, be allowed to ask it, and get the place from the real [JoinRules].
+/// The second half of the promise: where healing is configured, a new machine replaces any lost one. It must
+/// find a surviving voter, be allowed to ask it, and get the place from the real [JoinRules].
 public final class HealingChecks {
-    private static final Candidate STRANGER = new Candidate("new machine", List.of("http://new-machine.invalid:2380"));
+    /// A new machine that has no member's name or peer URL.
+    public static final Candidate STRANGER = new Candidate("new machine", List.of("https://new-machine.invalid:2380"));
+
     private static final Pattern MACHINE_ID = Pattern.compile("[0-9a-f]{32}");
     private static final Pattern LOCAL_URL =
             Pattern.compile("unix.*|https?://(localhost|127(\\.\\d+){3}|0\\.0\\.0\\.0|\\[::1?]):\\d+");

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The first half of the promise: after the loss of any one machine, the other voters elect a leader and commit.
+/// The first half of the promise: after the loss of any one machine, the other voters elect a leader and
+/// commit.
 ///
-/// That holds if every voter is fit, all agree on who votes, each reaches every other, and no machine runs so many
-/// that the rest are no quorum. [MemberChecks] find the voters that are down, behind, full or damaged. These checks
-/// find what a cluster with a working leader does not show.
+/// That holds if every voter is fit, all agree on who votes, each reaches every other, and no machine runs
+/// so many that the rest are no quorum. [MemberChecks] find the voters that are down, behind, full or
+/// damaged. These checks find what a cluster with a working leader does not show.
 final class SurvivalChecks {
     private static final int VOTERS_MIN = 3;
 

@@ -262,6 +262,10 @@ class PromiseTest {
         Setting cluster = new Setting(size);
         change.accept(cluster);
         Examination examination = cluster.examine();
+        assertEquals(
+                examination.findings().stream()
+                        .anyMatch(found -> !found.member().isEmpty()),
+                examination.isFragile());
         assertEquals(examination.findings().isEmpty(), examination.givesPromise());
         return examination.findings().stream()
                 .map(found -> (found.check() + " " + found.member()).strip())

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,6 +82,11 @@ public final class ScaleDown implements AutoCloseable {
                             "mount the service account, and restart the pod");
             return Optional.empty();
         }
+    }
+
+    /// The peer URLs at which a new pod would look for the cluster.
+    public List<String> peerUrlsOfPods() throws IOException, InterruptedException {
+        return IntStream.rangeClosed(0, api.replicas()).mapToObj(pod::peerUrlOf).toList();
     }
 
     /// Returns once the member may stop. Kubernetes stops all surplus pods at once, and in an upgrade also one that
