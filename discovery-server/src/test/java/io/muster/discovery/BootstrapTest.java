@@ -4,18 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.client.WebRequest;
-import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
-import io.muster.keyspace.server.bootstrap.JoinResult;
-import io.muster.keyspace.server.bootstrap.JoinResult.Joined;
-import io.muster.keyspace.server.bootstrap.JoinResult.Reason;
-import io.muster.keyspace.server.bootstrap.JoinResult.Refused;
-import io.muster.keyspace.server.bootstrap.RegistrationCheck;
-import io.muster.keyspace.server.bootstrap.Sleeper;
+import io.muster.keyspace.server.bootstrap.DiscoveryRefusal;
+import io.muster.keyspace.server.bootstrap.DiscoveryRefusal.Reason;
+import io.muster.keyspace.server.start.StartStep;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
-import io.muster.storage.RegistrationFile;
 import io.muster.testing.Ports;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Our own members find each other through our own service.
 @Tag("integration")
 class BootstrapTest {
-    private static final Sleeper NO_PAUSE = _ -> {};
 
     private final WebClient http = BootstrapHttp.open(Optional.empty());
     private final List<String> notices = new CopyOnWriteArrayList<>();
@@ -61,15 +56,14 @@ class BootstrapTest {
     @Test
     void threeMembersComeToTheSameClusterAndTheFourthIsRefused() throws Exception {
         String token = service.newToken(3);
-        List<CompletableFuture<JoinResult>> members = new ArrayList<>();
+        List<CompletableFuture<StartStep.Outcome>> members = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
             members.add(member(token, "n" + i, i));
         }
 
         List<InitialCluster> clusters = new ArrayList<>();
-        for (CompletableFuture<JoinResult> member : members) {
-            clusters.add(assertInstanceOf(Joined.class, member.get(60, TimeUnit.SECONDS))
-                    .cluster());
+        for (CompletableFuture<StartStep.Outcome> member : members) {
+            clusters.add(cluster(member.get(60, TimeUnit.SECONDS)));
         }
 
         assertEquals(1, clusters.stream().distinct().count(), clusters.toString());
@@ -84,7 +78,7 @@ class BootstrapTest {
     @Test
     void memberThatComesBackWithoutItsDataIsRefused() throws Exception {
         String token = service.newToken(1);
-        assertInstanceOf(Joined.class, member(token, "n1", 1).get(60, TimeUnit.SECONDS));
+        assertInstanceOf(StartStep.Bootstrap.class, member(token, "n1", 1).get(60, TimeUnit.SECONDS));
 
         assertRefused(Reason.DUPLICATE_ID, member(token, "n1", 1));
     }
@@ -100,7 +94,7 @@ class BootstrapTest {
                                 "value=same=http://127.0.0.1:24429")
                         .statusCode());
 
-        Refused refused = assertRefused(Reason.REJECTED, member(token, "same", 1));
+        DiscoveryRefusal refused = assertRefused(Reason.REJECTED, member(token, "same", 1));
 
         assertTrue(refused.line().contains("the name same is taken by member first"), refused.line());
     }
@@ -109,8 +103,8 @@ class BootstrapTest {
     void membersThatAServiceOfTheOriginalKindLetsTakeOneNameAreBothRefused(@TempDir Path dataDir) throws Exception {
         try (LocalService permissive = LocalService.start("--data-dir", dataDir.toString(), "--permissive")) {
             String token = permissive.newToken(2);
-            CompletableFuture<JoinResult> first = member(token, "same", 1);
-            CompletableFuture<JoinResult> second = member(token, "same", 2);
+            CompletableFuture<StartStep.Outcome> first = member(token, "same", 1);
+            CompletableFuture<StartStep.Outcome> second = member(token, "same", 2);
 
             assertRefused(Reason.DUPLICATE_NAME, first);
             assertRefused(Reason.DUPLICATE_NAME, second);
@@ -119,7 +113,8 @@ class BootstrapTest {
 
     @Test
     void unknownTokenIsRefused() throws Exception {
-        Refused refused = assertRefused(Reason.UNKNOWN_TOKEN, member(service.url() + "/" + "f".repeat(32), "n1", 1));
+        DiscoveryRefusal refused =
+                assertRefused(Reason.UNKNOWN_TOKEN, member(service.url() + "/" + "f".repeat(32), "n1", 1));
 
         assertTrue(refused.line().startsWith("100: Key not found (/_etcd/registry/" + "f".repeat(32) + ") ["));
     }
@@ -131,14 +126,14 @@ class BootstrapTest {
         CompletableFuture<Void> gone = new CompletableFuture<>();
         CompletableFuture<RunningDiscovery> returned = new CompletableFuture<>();
         String token;
-        CompletableFuture<JoinResult> first;
+        CompletableFuture<StartStep.Outcome> first;
         try (RunningDiscovery before = RunningDiscovery.start(dataDir, "--addr", "127.0.0.1:" + Ports.free())) {
             token = newToken(before.url(), 2);
-            Sleeper restart = _ -> {
-                gone.join();
-                returned.complete(restarted(before.port(), dataDir));
-            };
-            first = join(restart, token, "n1", 1, notice -> {
+            first = join(token, "n1", 1, notice -> {
+                if (notice.contains("retrying in") && !returned.isDone()) {
+                    gone.join();
+                    returned.complete(restarted(before.port(), dataDir));
+                }
                 if (notice.contains("waiting for 1 more")) {
                     waiting.complete(null);
                 }
@@ -148,13 +143,13 @@ class BootstrapTest {
         gone.complete(null);
 
         try (RunningDiscovery _ = returned.get(60, TimeUnit.SECONDS)) {
-            CompletableFuture<JoinResult> second = member(token, "n2", 2);
+            CompletableFuture<StartStep.Outcome> second = member(token, "n2", 2);
 
-            JoinResult joined = first.get(60, TimeUnit.SECONDS);
-            assertEquals(joined, second.get(60, TimeUnit.SECONDS));
+            StartStep.Outcome joined = first.get(60, TimeUnit.SECONDS);
+            assertEquals(cluster(joined), cluster(second.get(60, TimeUnit.SECONDS)));
             assertEquals(
                     "n1=http://127.0.0.1:24421,n2=http://127.0.0.1:24422",
-                    assertInstanceOf(Joined.class, joined).cluster().format());
+                    cluster(joined).format());
         }
     }
 
@@ -167,37 +162,38 @@ class BootstrapTest {
         return RunningDiscovery.start(dataDir, "--addr", "127.0.0.1:" + port);
     }
 
-    private CompletableFuture<JoinResult> member(String token, String name, int number) {
-        return join(NO_PAUSE, token, name, number, notices::add);
+    private CompletableFuture<StartStep.Outcome> member(String token, String name, int number) {
+        return join(token, name, number, notices::add);
     }
 
-    private CompletableFuture<JoinResult> join(
-            Sleeper pauser, String token, String name, int number, Consumer<String> notice) {
-        CompletableFuture<JoinResult> result = new CompletableFuture<>();
+    private CompletableFuture<StartStep.Outcome> join(String token, String name, int number, Consumer<String> notice) {
+        CompletableFuture<StartStep.Outcome> result = new CompletableFuture<>();
         Thread.ofVirtual().name(name).start(() -> {
             try {
-                result.complete(DiscoveryJoin.join(
-                        http,
-                        pauser,
-                        notice,
+                result.complete(LocalNodes.discover(
+                        dataDirs.resolve(UUID.randomUUID().toString()),
                         token,
                         name,
-                        peer(number),
-                        new RegistrationFile(dataDirs.resolve(UUID.randomUUID().toString())),
-                        RegistrationCheck.NONE));
-            } catch (InterruptedException | RuntimeException e) {
+                        "http://127.0.0.1:" + (24420 + number),
+                        notice));
+            } catch (StartFailure | InterruptedException | RuntimeException e) {
                 result.completeExceptionally(e);
             }
         });
         return result;
     }
 
-    private static List<String> peer(int number) {
-        return List.of("http://127.0.0.1:" + (24420 + number));
+    private static InitialCluster cluster(StartStep.Outcome outcome) {
+        return new InitialCluster(assertInstanceOf(StartStep.Bootstrap.class, outcome)
+                .membership()
+                .members());
     }
 
-    private static Refused assertRefused(Reason reason, CompletableFuture<JoinResult> member) throws Exception {
-        Refused refused = assertInstanceOf(Refused.class, member.get(60, TimeUnit.SECONDS));
+    private static DiscoveryRefusal assertRefused(Reason reason, CompletableFuture<StartStep.Outcome> member)
+            throws Exception {
+        DiscoveryRefusal refused = assertInstanceOf(StartStep.Refuse.class, member.get(60, TimeUnit.SECONDS))
+                .discovery()
+                .orElseThrow();
         assertEquals(reason, refused.reason(), refused.line());
         return refused;
     }

@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.muster.host.loop.Scheduler;
 import io.muster.host.process.StartFailure;
+import io.muster.keyspace.server.ClusterStart;
 import io.muster.keyspace.server.KeyspaceServer;
 import io.muster.keyspace.server.ProxyServer;
 import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.bootstrap.StartProgress;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.start.StartStep;
 import io.muster.member.MemberView;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
@@ -25,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Whole nodes on real ports, each started from a command line, that find each other by a token.
@@ -117,6 +121,22 @@ final class LocalNodes {
         });
         threads.put(node, thread);
         return node;
+    }
+
+    /// Runs only the start sequence of a node with a discovery URL.
+    static StartStep.Outcome discover(Path dataDir, String url, String name, String peerUrl, Consumer<String> log)
+            throws StartFailure, InterruptedException {
+        return ClusterStart.run(
+                ServerConfig.parse(
+                        List.of(
+                                "--name=" + name,
+                                "--data-dir=" + dataDir,
+                                "--discovery=" + url,
+                                "--discovery-fallback=exit",
+                                "--initial-advertise-peer-urls=" + peerUrl),
+                        Map.of()),
+                Scheduler.SYSTEM,
+                (_, line) -> log.accept(line));
     }
 
     /// Stops a node that is still starting.

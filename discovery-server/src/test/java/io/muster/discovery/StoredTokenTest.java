@@ -103,7 +103,7 @@ class StoredTokenTest {
 
     /// What a new server with these flags reads at the token.
     private static Optional<PublishedCluster> lookUp(String... flags) throws Exception {
-        return ClusterLookup.published(ServerConfig.parse(List.of(flags), Map.of()), 5);
+        return ClusterLookup.published(ServerConfig.parse(List.of(flags), Map.of()));
     }
 
     private String discoveryFlag() {

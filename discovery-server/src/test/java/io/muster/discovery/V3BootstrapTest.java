@@ -4,18 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.muster.http.client.WebClient;
-import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
-import io.muster.keyspace.server.bootstrap.JoinResult;
-import io.muster.keyspace.server.bootstrap.RegistrationCheck;
-import io.muster.member.cluster.BootstrapHttp;
-import io.muster.storage.RegistrationFile;
+import io.muster.host.process.StartFailure;
+import io.muster.keyspace.server.start.StartStep;
+import io.muster.member.cluster.InitialCluster;
 import io.muster.testing.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -131,22 +127,14 @@ class V3BootstrapTest {
     private CompletableFuture<String> joinByUrl(String url, int number) {
         CompletableFuture<String> cluster = new CompletableFuture<>();
         Thread.ofVirtual().start(() -> {
-            try (WebClient http = BootstrapHttp.open(Optional.empty())) {
-                List<String> peer = List.of("http://10.0.0." + number + ":2380");
-                cluster.complete(assertInstanceOf(
-                                JoinResult.Joined.class,
-                                DiscoveryJoin.join(
-                                        http,
-                                        _ -> {},
-                                        _ -> {},
-                                        url,
-                                        "n" + number,
-                                        peer,
-                                        new RegistrationFile(data.resolve("n" + number)),
-                                        RegistrationCheck.NONE))
-                        .cluster()
+            try {
+                StartStep.Outcome outcome = LocalNodes.discover(
+                        data.resolve("n" + number), url, "n" + number, "http://10.0.0." + number + ":2380", _ -> {});
+                cluster.complete(new InitialCluster(assertInstanceOf(StartStep.Bootstrap.class, outcome)
+                                .membership()
+                                .members())
                         .format());
-            } catch (InterruptedException | RuntimeException | AssertionError e) {
+            } catch (StartFailure | InterruptedException | RuntimeException | AssertionError e) {
                 cluster.completeExceptionally(e);
             }
         });

@@ -87,7 +87,7 @@ record OwnMember(
     /// The client URLs among `given`, or else those of the other members, if any responds.
     List<String> others(List<String> given) throws IOException, StartFailure, InterruptedException {
         List<String> known = given.isEmpty() ? client.otherMembers() : given;
-        Optional<PublishedCluster> published = known.isEmpty() ? ClusterLookup.published(config, 1) : Optional.empty();
+        Optional<PublishedCluster> published = known.isEmpty() ? ClusterLookup.published(config) : Optional.empty();
         return published.isPresent() ? client.membersOf(published.get()) : known;
     }
 

@@ -6,14 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.bench.Image;
 import io.muster.bench.RealEtcd;
 import io.muster.bench.V2Client;
-import io.muster.http.client.WebClient;
-import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
-import io.muster.keyspace.server.bootstrap.JoinResult;
-import io.muster.keyspace.server.bootstrap.RegistrationCheck;
-import io.muster.keyspace.server.bootstrap.Sleeper;
-import io.muster.member.cluster.BootstrapHttp;
+import io.muster.host.loop.Scheduler;
+import io.muster.host.process.StartFailure;
+import io.muster.keyspace.server.ClusterStart;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.start.StartStep;
 import io.muster.member.cluster.InitialCluster;
-import io.muster.storage.RegistrationFile;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.ServerProcess;
@@ -23,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.UUID;
@@ -60,10 +57,6 @@ class DiscoveryKillIT {
     // for an answer, as on a machine that has other things to do.
     private static final Pattern CUT = Pattern.compile("EOF|broken pipe|connection re(set|fused)|deadline exceeded");
 
-    // Nodes wait for seconds before they ask again, here for a tenth of that.
-    private static final Sleeper SHORTER = pause -> Thread.sleep(pause.dividedBy(10));
-
-    private final WebClient http = BootstrapHttp.open(Optional.empty());
     private final Random random = new Random(SEED);
     private final int port = Ports.free(1);
     private final V2Client client = new V2Client("http://127.0.0.1:" + port);
@@ -88,7 +81,6 @@ class DiscoveryKillIT {
         writing.set(false);
         others.join();
         server.close();
-        http.close();
     }
 
     @Test
@@ -97,7 +89,7 @@ class DiscoveryKillIT {
             String token = newToken();
             List<Attempt> nodes = new ArrayList<>();
             for (int i = 0; i < SIZE; i++) {
-                nodes.add(Attempt.begin(directory, http, token, "n" + i, random.nextInt(KILLED_WITHIN_MILLIS)));
+                nodes.add(Attempt.begin(directory, token, "n" + i, random.nextInt(KILLED_WITHIN_MILLIS)));
             }
             killAndRestart();
             InitialCluster cluster = nodes.getFirst().cluster();
@@ -225,24 +217,26 @@ class DiscoveryKillIT {
     /// One of our nodes on its way into a cluster.
     ///
     /// @param notices what it told its user
-    private record Attempt(CompletableFuture<JoinResult> result, Queue<String> notices) {
-        static Attempt begin(Path directory, WebClient http, String token, String name, int delayMillis) {
+    private record Attempt(CompletableFuture<StartStep.Outcome> result, Queue<String> notices) {
+        static Attempt begin(Path directory, String token, String name, int delayMillis) {
             Attempt attempt = new Attempt(new CompletableFuture<>(), new ConcurrentLinkedQueue<>());
             String peer = "http://127.0.0.1:" + (40_000 + Math.floorMod(name.hashCode(), 1_000));
             Thread.ofVirtual().name(name).start(() -> {
                 try {
                     Thread.sleep(Duration.ofMillis(delayMillis));
-                    attempt.result.complete(DiscoveryJoin.join(
-                            http,
-                            SHORTER,
-                            attempt.notices::add,
-                            token,
-                            name,
-                            List.of(peer),
-                            new RegistrationFile(
-                                    directory.resolve(UUID.randomUUID().toString())),
-                            RegistrationCheck.NONE));
-                } catch (InterruptedException | RuntimeException e) {
+                    Path dataDir = directory.resolve(UUID.randomUUID().toString());
+                    attempt.result.complete(ClusterStart.run(
+                            ServerConfig.parse(
+                                    List.of(
+                                            "--name=" + name,
+                                            "--data-dir=" + dataDir,
+                                            "--discovery=" + token,
+                                            "--discovery-fallback=exit",
+                                            "--initial-advertise-peer-urls=" + peer),
+                                    Map.of()),
+                            Scheduler.SYSTEM,
+                            (_, line) -> attempt.notices.add(line)));
+                } catch (StartFailure | InterruptedException | RuntimeException e) {
                     attempt.result.completeExceptionally(e);
                 }
             });
@@ -251,9 +245,9 @@ class DiscoveryKillIT {
 
         InitialCluster cluster() throws InterruptedException, ExecutionException, TimeoutException {
             return switch (result.get(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-                case JoinResult.Joined joined -> joined.cluster();
-                case JoinResult.Refused refused ->
-                    throw new AssertionError(refused.line() + "; seed " + SEED + ": " + notices);
+                case StartStep.Bootstrap bootstrap ->
+                    new InitialCluster(bootstrap.membership().members());
+                case StartStep.Outcome other -> throw new AssertionError(other + "; seed " + SEED + ": " + notices);
             };
         }
     }

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The file `agreement`: the digest of the only initial members with which a server without data may bootstrap.
+/// The file `agreement`: what a server without data has promised about its initial members.
 ///
 /// It is deleted before the member first votes, so it also proves that the member has lost no data since it was
 /// written. Every method may throw [UnusableDataDir].
@@ -18,7 +18,7 @@ public record AgreementFile(Path dataDir) {
     }
 
     /// Empty until [#save].
-    public Optional<String> digest() {
+    public Optional<String> read() {
         if (!exists()) {
             return Optional.empty();
         }
@@ -36,11 +36,11 @@ public record AgreementFile(Path dataDir) {
         return Files.exists(path());
     }
 
-    /// Stores the digest durably. The data directory need not exist.
-    public void save(String digest) {
+    /// Stores the text durably. The data directory need not exist.
+    public void save(String text) {
         try {
             RegistrationFile.makeDurable(dataDir.toAbsolutePath());
-            MirroredFile.writeChecked(dataDir, NAME, digest + "\n");
+            MirroredFile.writeChecked(dataDir, NAME, text + "\n");
         } catch (IOException e) {
             throw new UnusableDataDir("cannot write " + Reason.of(path(), e), e);
         }

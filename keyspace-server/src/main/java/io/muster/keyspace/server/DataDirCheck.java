@@ -7,6 +7,8 @@ import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
 import io.muster.keyspace.server.proxy.ClusterFile;
+import io.muster.keyspace.server.start.ResumedMember;
+import io.muster.keyspace.server.start.StartSettings;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.member.membership.VersionGuard;
 import io.muster.member.repair.RepairWait;
@@ -16,6 +18,7 @@ import io.muster.offline.etcd.V04Takeover;
 import io.muster.storage.DamagedData;
 import io.muster.storage.DataDir;
 import io.muster.storage.MemberIdentity;
+import io.muster.storage.RemovalMark;
 import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -72,8 +75,15 @@ record DataDirCheck(String action, List<String> warnings, boolean servesV2) {
         }
         if (member.isPresent()) {
             VersionGuard.check(member.get(), config.raft(), dataDir);
-            ResumedMember.check(config, member.get());
-            ResumedMember.warning(config, member.get()).ifPresent(warnings::add);
+            var resumed = new ResumedMember(StartSettings.of(config), member.get());
+            Optional<String> objection = resumed.objection();
+            if (objection.isPresent()) {
+                throw new StartFailure(objection.get());
+            }
+            warnings.addAll(resumed.warnings());
+            if (RemovalMark.isSet(dataDir) && !config.forceNewCluster()) {
+                warnings.add(OwnRemoval.SENTENCE + "; it starts only if it can join as a new member");
+            }
             if (config.forceNewCluster()) {
                 warnings.add("--force-new-cluster would remove all other members from this member's cluster; unset it"
                         + " unless quorum is permanently lost");

@@ -18,6 +18,7 @@ import io.muster.keyspace.server.bootstrap.StartProgress;
 import io.muster.keyspace.server.config.Invocation;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.pod.ScaleDown;
+import io.muster.keyspace.server.start.ResumedMember;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.Member;
 import io.muster.member.MemberView;
@@ -264,7 +265,7 @@ public final class KeyspaceServer implements RunningServer {
                     + " etcdctl recover or --force-new-cluster, the cluster may lack writes that this one has");
         }
         if (exitStatus != 0 && config.pod().isEmpty()) {
-            log().warn("this member will not start again; {}", OwnRemoval.remedy(config.dataDir()));
+            log().warn("this member will not start again; {}", ResumedMember.remedyOfRemoved(config.dataDir()));
         }
         close();
     }

@@ -3,22 +3,22 @@ package io.muster.keyspace.server;
 import io.muster.common.os.Reason;
 import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.start.ResumedMember;
+import io.muster.keyspace.server.start.StartStep;
 import io.muster.member.Member;
 import io.muster.storage.RemovalMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.LoggerFactory;
 
 /// Keeps a removed member from serving its outdated data, and from being started again.
 final class OwnRemoval {
     /// The packaged units do not restart after it.
-    static final int EXIT_STATUS = 75;
+    static final int EXIT_STATUS = StartStep.Refuse.FINAL;
 
-    /// In etcd's words, which users search for.
-    static final String SENTENCE = "the member has been permanently removed from the cluster";
+    static final String SENTENCE = ResumedMember.REMOVED;
 
     // A peer that hangs must not keep a member without a quorum from serving local reads.
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(5);
@@ -26,23 +26,23 @@ final class OwnRemoval {
 
     private OwnRemoval() {}
 
-    /// Fails if the member has recorded its removal, unless its data is to become a new cluster.
+    /// Fails if the member has recorded its removal, unless its data is to become a new cluster or may be
+    /// set aside.
     static void refuseStart(ServerConfig config) throws StartFailure {
-        if (!config.forceNewCluster() && RemovalMark.isSet(config.dataDir())) {
+        if (!config.forceNewCluster()
+                && !config.joining()
+                && config.pod().isEmpty()
+                && RemovalMark.isSet(config.dataDir())) {
             throw refusal(config.dataDir());
         }
     }
 
     static StartFailure refusal(Path dataDir) {
-        return new StartFailure(EXIT_STATUS, List.of(SENTENCE + "; " + remedy(dataDir)));
+        return ResumedMember.refusalOfRemoved(dataDir).failure();
     }
 
-    static String remedy(Path dataDir) {
-        return "its data stays in " + dataDir
-                + ". To rejoin, run node-agent join, or start it with --join and an empty data directory";
-    }
-
-    /// Whether a member that has just started was removed, perhaps while it was down. Waits for its peers to say so.
+    /// Whether a member that has just started was removed, perhaps while it was down. Waits for its peers to
+    /// say so.
     static boolean precededStart(Member member) {
         if (member.status().index() == 0) {
             // It has no keys to serve.

@@ -5,14 +5,11 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.muster.common.os.ServiceCondition;
 import io.muster.common.tls.UnusableTls;
 import io.muster.host.process.StartFailure;
-import io.muster.http.client.WebClient;
 import io.muster.http.server.ClientSockets;
 import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
-import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
-import io.muster.keyspace.server.bootstrap.JoinResult;
 import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.proxy.ClusterEndpoints;
@@ -22,7 +19,6 @@ import io.muster.keyspace.server.proxy.ProxyPort;
 import io.muster.keyspace.server.proxy.RevocationFollower;
 import io.muster.keyspace.server.proxy.RotationFollower;
 import io.muster.keyspace.wire.Diagnosis.Problem;
-import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
 import java.io.IOException;
 import java.util.List;
@@ -60,13 +56,18 @@ public final class ProxyServer implements RunningServer {
     }
 
     /// Starts a proxy. If it finds no members at first, it continues to search.
-    static ProxyServer start(ServerConfig config, ServerTlsSetup tls, ClientSockets sockets)
+    ///
+    /// @param peerUrls where to look for members, unless it has saved their addresses
+    static ProxyServer start(ServerConfig config, ServerTlsSetup tls, ClientSockets sockets, List<String> peerUrls)
             throws StartFailure, InterruptedException {
         LOG.info("proxy: this proxy forwards the v2 API and the v3 JSON gateway, but not gRPC");
         try {
             ClusterFile file = ClusterFile.in(config.dataDir());
             Optional<List<String>> remembered = file.read();
-            List<String> known = remembered.isPresent() ? remembered(config, file, remembered.get()) : founders(config);
+            if (remembered.isEmpty()) {
+                LOG.info("proxy: using peer urls {}", peerUrls);
+            }
+            List<String> known = remembered.isPresent() ? remembered(config, file, remembered.get()) : peerUrls;
             return start(config, tls, sockets, file, afterAdoption(config, known));
         } catch (IOException e) {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
@@ -91,7 +92,7 @@ public final class ProxyServer implements RunningServer {
                 known,
                 listed(config),
                 ClusterLookup.hasToken(config) ? ClusterFile.clusterId(config.dataDir()) : 0,
-                () -> ClusterLookup.published(config, 1),
+                () -> ClusterLookup.published(config),
                 config.proxy(),
                 tls.toPeers(),
                 rules::follow,
@@ -195,18 +196,6 @@ public final class ProxyServer implements RunningServer {
         return peerUrls;
     }
 
-    private static List<String> founders(ServerConfig config) throws StartFailure, InterruptedException {
-        List<String> peerUrls =
-                switch (config.source()) {
-                    case ClusterSource.Discovery discovered -> peerUrls(lookOn(config, discovered));
-                    case ClusterSource.Token token -> peerUrls(joined(TokenDiscovery.lookOn(config, token)));
-                    case ClusterSource.DnsRecords recorded -> peerUrls(ClusterStart.lookUp(config, recorded));
-                    case ClusterSource.Listed _, ClusterSource.Alone _, ClusterSource.V04Peers _ -> listed(config);
-                };
-        LOG.info("proxy: using peer urls {}", peerUrls);
-        return peerUrls;
-    }
-
     // The members may have adopted the secret since these URLs were registered or saved.
     private static List<String> afterAdoption(ServerConfig config, List<String> urls) {
         if (config.tls().secret().isEmpty()) {
@@ -235,23 +224,5 @@ public final class ProxyServer implements RunningServer {
                 .sorted()
                 .distinct()
                 .toList();
-    }
-
-    private static InitialCluster lookOn(ServerConfig config, ClusterSource.Discovery discovered)
-            throws StartFailure, InterruptedException {
-        Logger log = LoggerFactory.getLogger(DiscoveryJoin.class);
-        try (WebClient http = BootstrapHttp.open(Optional.ofNullable(discovered.proxy()))) {
-            return joined(DiscoveryJoin.lookOn(
-                    http, Thread::sleep, log::info, discovered.url(), config.name(), config.peerUrls()));
-        } catch (IllegalArgumentException e) {
-            throw new StartFailure(String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private static InitialCluster joined(JoinResult result) throws StartFailure {
-        return switch (result) {
-            case JoinResult.Joined joined -> joined.cluster();
-            case JoinResult.Refused refused -> throw new StartFailure(refused.exitCode(), List.of(refused.line()));
-        };
     }
 }

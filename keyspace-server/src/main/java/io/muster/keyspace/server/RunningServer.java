@@ -4,12 +4,13 @@ import io.muster.common.os.ServiceCondition;
 import io.muster.host.process.StartFailure;
 import io.muster.http.server.ClientSockets;
 import io.muster.keyspace.membership.ClusterMode;
-import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.BackupConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
-import io.muster.keyspace.server.pod.PodStart;
 import io.muster.keyspace.server.proxy.ClusterFile;
+import io.muster.keyspace.server.start.StartSequence;
+import io.muster.keyspace.server.start.StartSettings;
+import io.muster.keyspace.server.start.StartStep;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.cluster.Membership;
 import io.muster.member.replica.Machine;
@@ -72,9 +73,6 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         StartLog.greet(config, log);
         // Fails before a migration or a join has changed anything.
         var _ = BackupConfig.load(config);
-        if (config.pod().isPresent()) {
-            new PodStart(config).setAsideIfRemoved();
-        }
         OwnRemoval.refuseStart(config);
         List<EtcdOrigin> origin = new ArrayList<>();
         WrittenState written = takeOver(config, new V3Guard(config, log::warn).andThen(origin::add));
@@ -89,38 +87,46 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         }
         ServerTlsSetup tls = ServerTlsSetup.of(config);
         ClientSockets sockets = ClientSockets.bind(config.addresses().listenClients(), "listen-client-urls");
+        ClusterStart start = new ClusterStart(config, tls, machine.scheduler(), ProcessHost::logLine);
+        boolean standsBy = false;
         try {
-            if (proxy) {
-                return startProxy(config, tls, sockets, machine);
+            if (!proxy) {
+                ClientSockets.checkPeers(config.addresses().listenPeers());
             }
-            ClientSockets.checkPeers(config.addresses().listenPeers());
-            return switch (ClusterStart.find(config, tls)) {
-                case StartRole.Member(Membership membership, Optional<ClusterMode> inherited) -> {
-                    ProxyConversion.clear(config.dataDir());
-                    MemberMode own = isNew
-                            ? MemberMode.begin(config, tls, inherited.orElse(mode))
-                            : MemberMode.resume(config, tls, !origin.isEmpty(), mode);
+            StartStep.Outcome outcome = start.await();
+            if (outcome instanceof StartStep.Standby
+                    || (outcome instanceof StartStep.Proxy waiting && waiting.standsBy())) {
+                RunningServer standby = StandbyServer.start(config, tls, sockets, machine, start, outcome);
+                standsBy = true;
+                return standby;
+            }
+            start.close();
+            return switch (outcome) {
+                case StartStep.Resume(Membership membership) -> {
+                    MemberMode own = MemberMode.resume(config, tls, !origin.isEmpty(), mode);
                     yield KeyspaceServer.start(
                             new MemberLaunch(config, membership, tls, own, written, machine, repairLimit), sockets);
                 }
-                case StartRole.Proxy _ -> {
-                    log.info("discovery cluster full, falling back to proxy");
-                    yield startProxy(config, tls, sockets, machine);
+                case StartStep.NewMember member -> {
+                    ProxyConversion.clear(config.dataDir());
+                    MemberMode own =
+                            MemberMode.begin(config, tls, member.mode().orElse(isNew ? mode : modeOfNew(config)));
+                    yield KeyspaceServer.start(
+                            new MemberLaunch(config, member.membership(), tls, own, null, machine, repairLimit),
+                            sockets);
                 }
-                case StartRole.Standby standby -> StandbyServer.start(config, tls, sockets, standby);
+                case StartStep.Proxy found -> ProxyServer.start(config, tls, sockets, found.peerUrls());
+                case StartStep.Refuse refusal -> throw refusal.failure();
+                case StartStep.Standby _ -> throw new IllegalStateException("a standby always stands by");
             };
         } catch (StartFailure | InterruptedException | RuntimeException e) {
             sockets.close();
             throw e;
+        } finally {
+            if (!standsBy) {
+                start.close();
+            }
         }
-    }
-
-    private static RunningServer startProxy(
-            ServerConfig config, ServerTlsSetup tls, ClientSockets sockets, Machine machine)
-            throws StartFailure, InterruptedException {
-        return config.promotesProxy()
-                ? StandbyServer.ofProxy(config, tls, sockets, machine)
-                : ProxyServer.start(config, tls, sockets);
     }
 
     private static ClusterMode modeOfNew(ServerConfig config) throws StartFailure {
@@ -174,17 +180,13 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         if (asked && !member && config.join().isPresent()) {
             log.warn("--join has no effect with --proxy; set --proxy=off to make this server a member");
         }
-        if (proxy && config.convertsProxy()) {
+        boolean begins = StartSequence.beginsAsProxy(StartSettings.of(config), member, proxy);
+        if (proxy && !begins) {
             log.info("--join converts this proxy to a member");
-            return false;
-        }
-        if (member || proxy) {
+        } else if ((member || proxy) && member == asked) {
             String before = member ? "member" : "proxy";
-            if (member == asked) {
-                log.warn("the server is already initialized as {} before, starting as etcd {}...", before, before);
-            }
-            return proxy;
+            log.warn("the server is already initialized as {} before, starting as etcd {}...", before, before);
         }
-        return asked;
+        return begins;
     }
 }

@@ -106,6 +106,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         EtcdGuard.placeOrWarn(config.dataDir());
         ForcedStartMark.update(config.dataDir(), config.forceNewCluster());
         MachineStart.configure(config.source(), membership, member.keyspace());
+        PeerHints.begin(config.source(), member);
         MachineRemoval.begin(member, MachineChanges.of(config));
         if (!membership.founders().contains(member.id())) {
             member.repeat(() -> warnIfNeverReached(member), Duration.ofSeconds(15));

@@ -4,12 +4,9 @@ import io.muster.common.os.Reason;
 import io.muster.common.os.ServiceCondition;
 import io.muster.host.process.StartFailure;
 import io.muster.http.server.ClientSockets;
-import io.muster.keyspace.server.bootstrap.PlaceSource;
-import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.join.PlaceSearch;
 import io.muster.keyspace.server.proxy.ClusterFile;
-import io.muster.keyspace.server.v04.MachineStandby;
+import io.muster.keyspace.server.start.StartStep;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.replica.Machine;
 import java.io.IOException;
@@ -18,7 +15,8 @@ import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A proxy that becomes a member as soon as the cluster has a place for it: with `--join auto`, or as in etcd 0.4.
+/// A proxy that becomes a member as soon as the cluster has a place for it: with `--join auto`, by a
+/// takeover, or as in etcd 0.4.
 public final class StandbyServer implements RunningServer {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyServer.class);
 
@@ -33,50 +31,41 @@ public final class StandbyServer implements RunningServer {
     private volatile boolean failed;
 
     private StandbyServer(
-            ServerConfig config, ServerTlsSetup tls, Machine machine, PlaceSource places, RunningServer proxy) {
+            ServerConfig config, ServerTlsSetup tls, Machine machine, ClusterStart start, RunningServer proxy) {
         this.config = config;
         this.tls = tls;
         this.machine = machine;
         this.current = proxy;
-        this.thread = Thread.ofPlatform().name("standby").daemon().unstarted(() -> standBy(places));
+        this.thread = Thread.ofPlatform().name("standby").daemon().unstarted(() -> standBy(start));
     }
 
-    /// Starts a proxy with `--join auto`, which serves clients when this returns.
+    /// Starts a proxy or a standby of etcd 0.4, which serves clients when this returns.
     ///
     /// @param sockets closed together with the standby
-    static StandbyServer ofProxy(ServerConfig config, ServerTlsSetup tls, ClientSockets sockets, Machine machine)
-            throws StartFailure, InterruptedException {
-        var places =
-                new PlaceSearch(config, config.join().orElseThrow(), () -> ClusterLookup.peek(config), tls.toPeers());
-        try {
-            var server = new StandbyServer(config, tls, machine, places, ProxyServer.start(config, tls, sockets));
-            LOG.info("--join=auto: this proxy becomes a member when the cluster has a place for it");
-            server.thread.start();
-            return server;
-        } catch (StartFailure | InterruptedException | RuntimeException e) {
-            places.close();
-            throw e;
-        }
-    }
-
-    /// Starts a standby of etcd 0.4, which serves clients when this returns.
-    ///
-    /// @param sockets closed together with the standby
+    /// @param start has given the outcome; continued and closed by the standby
     static StandbyServer start(
-            ServerConfig config, ServerTlsSetup tls, ClientSockets sockets, StartRole.Standby standby)
+            ServerConfig config,
+            ServerTlsSetup tls,
+            ClientSockets sockets,
+            Machine machine,
+            ClusterStart start,
+            StartStep.Outcome outcome)
             throws StartFailure, InterruptedException {
-        LOG.info(
-                "standing by: the cluster already has {} active machines, the limit of activeSize",
-                standby.activeSize());
-        ClusterFile file;
-        try {
-            file = ClusterFile.ofStandby(config.dataDir());
-        } catch (IOException e) {
-            throw new StartFailure("cannot use " + Reason.of(config.dataDir(), e), e);
+        ProxyServer proxy;
+        if (outcome instanceof StartStep.Standby(List<String> peerUrls, int activeSize)) {
+            LOG.info("standing by: the cluster already has {} active machines, the limit of activeSize", activeSize);
+            try {
+                proxy = ProxyServer.start(config, tls, sockets, ClusterFile.ofStandby(config.dataDir()), peerUrls);
+            } catch (IOException e) {
+                throw new StartFailure("cannot use " + Reason.of(config.dataDir(), e), e);
+            }
+        } else {
+            proxy = ProxyServer.start(config, tls, sockets, ((StartStep.Proxy) outcome).peerUrls());
+            if (config.promotesProxy()) {
+                LOG.info("--join=auto: this proxy becomes a member when the cluster has a place for it");
+            }
         }
-        ProxyServer proxy = ProxyServer.start(config, tls, sockets, file, standby.peerUrls());
-        StandbyServer server = new StandbyServer(
-                config, tls, Machine.REAL, new MachineStandby(config.member(0), file, standby), proxy);
+        StandbyServer server = new StandbyServer(config, tls, machine, start, proxy);
         server.thread.start();
         return server;
     }
@@ -121,13 +110,17 @@ public final class StandbyServer implements RunningServer {
         }
     }
 
-    private void standBy(PlaceSource places) {
+    private void standBy(ClusterStart start) {
         try {
-            StartRole.Member role;
-            try (places) {
-                role = places.awaitPlace();
+            StartStep.Outcome outcome;
+            try (start) {
+                outcome = start.await();
             }
-            becomeMember(role).awaitStop();
+            if (!(outcome instanceof StartStep.NewMember member)) {
+                // It stays a proxy.
+                return;
+            }
+            becomeMember(member).awaitStop();
         } catch (InterruptedException e) {
             LOG.debug("no longer standing by");
         } catch (StartFailure e) {
@@ -140,7 +133,8 @@ public final class StandbyServer implements RunningServer {
         close();
     }
 
-    private synchronized RunningServer becomeMember(StartRole.Member role) throws StartFailure, InterruptedException {
+    private synchronized RunningServer becomeMember(StartStep.NewMember role)
+            throws StartFailure, InterruptedException {
         if (closed.getCount() == 0) {
             throw new InterruptedException("closed in the meantime");
         }
@@ -155,8 +149,7 @@ public final class StandbyServer implements RunningServer {
                             config,
                             role.membership(),
                             tls,
-                            MemberMode.begin(
-                                    config, tls, role.inherited().orElseGet(() -> ModeRules.ofSettings(config))),
+                            MemberMode.begin(config, tls, role.mode().orElseGet(() -> ModeRules.ofSettings(config))),
                             null,
                             machine,
                             MemberLaunch.UNLIMITED),

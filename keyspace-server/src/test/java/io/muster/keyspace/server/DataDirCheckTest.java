@@ -181,7 +181,9 @@ class DataDirCheckTest {
         String other =
                 Backup.of(root.resolve("m2"), null, root).member().peerUrls().getFirst();
         data = root.resolve("m1");
-        assertCheckFails("is the address of member", "--initial-advertise-peer-urls=" + other);
+        List<String> warnings = DataDirCheck.of(config("--initial-advertise-peer-urls=" + other))
+                .warnings();
+        assertTrue(warnings.toString().contains("is the address of member"), warnings::toString);
     }
 
     @Test

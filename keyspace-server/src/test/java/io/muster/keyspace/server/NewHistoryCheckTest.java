@@ -1,6 +1,7 @@
 package io.muster.keyspace.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,13 +13,15 @@ import io.muster.common.secret.DerivedCa;
 import io.muster.common.secret.SecretFile;
 import io.muster.common.secret.SecretSettings;
 import io.muster.common.secret.SecretTls;
-import io.muster.common.tls.TlsFiles;
+import io.muster.host.loop.Scheduler;
 import io.muster.host.process.StartFailure;
-import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.Servers.Place;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.start.StartStep;
 import io.muster.offline.Backup;
 import io.muster.offline.NewCluster;
+import io.muster.storage.DataDir;
 import io.muster.storage.Directories;
 import io.muster.storage.MemberIdentity;
 import io.muster.testing.Eventually;
@@ -33,6 +36,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -85,7 +89,7 @@ class NewHistoryCheckTest {
     }
 
     @Test
-    void membersAreAskedAtOnce() throws Exception {
+    void membersAreAskedAtOnce(@TempDir Path dataDir) throws Exception {
         // Neither responds before both were asked.
         CountDownLatch asked = new CountDownLatch(2);
         HttpServer peers = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -112,11 +116,7 @@ class NewHistoryCheckTest {
         });
         peers.start();
         try {
-            MemberIdentity identity = new MemberIdentity(7, 1, members);
-            ClientTls tls = ClientTls.of(new TlsFiles(null, null, List.of()));
-            String message = String.valueOf(
-                    assertThrows(StartFailure.class, () -> NewHistoryCheck.ofForcedStart(identity, false, tls))
-                            .getMessage());
+            String message = refusalOfForcedStart(dataDir, new MemberIdentity(7, 1, members));
             assertTrue(message.contains("/2") && message.contains("/3"), message);
         } finally {
             peers.stop(0);
@@ -147,12 +147,8 @@ class NewHistoryCheckTest {
                                     List.of("https://127.0.0.1:"
                                             + peer.getAddress().getPort()),
                                     List.of())));
-            ClientTls tls =
-                    ClientTls.of(SecretTls.ofPort(new SecretSettings(file, false), DerivedCa.Port.PEER, List.of()));
 
-            String message = String.valueOf(
-                    assertThrows(StartFailure.class, () -> NewHistoryCheck.ofForcedStart(identity, false, tls))
-                            .getMessage());
+            String message = refusalOfForcedStart(root.resolve("data"), identity, "--cluster-secret-file=" + file);
 
             assertTrue(message.contains("may still run") && message.contains("40 to 50 days ahead"), message);
         } finally {
@@ -256,6 +252,15 @@ class NewHistoryCheckTest {
             String message = String.valueOf(refusal.getMessage());
             assertTrue(message.contains("another history") && message.contains(two.peerUrl()), message);
         }
+    }
+
+    private static String refusalOfForcedStart(Path dataDir, MemberIdentity identity, String... more) throws Exception {
+        DataDir.open(dataDir, null, identity).close();
+        List<String> flags = new ArrayList<>(List.of("--data-dir=" + dataDir, FORCE));
+        flags.addAll(List.of(more));
+        StartStep.Outcome outcome =
+                ClusterStart.run(ServerConfig.parse(flags, Map.of()), Scheduler.SYSTEM, (_, _) -> {});
+        return assertInstanceOf(StartStep.Refuse.class, outcome).message();
     }
 
     private static Place restore(Place member, String listed, Path root) throws IOException {

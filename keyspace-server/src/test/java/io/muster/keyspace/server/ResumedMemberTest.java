@@ -1,10 +1,11 @@
 package io.muster.keyspace.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.start.ResumedMember;
+import io.muster.keyspace.server.start.StartSettings;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.storage.MemberIdentity;
 import java.nio.file.Files;
@@ -47,10 +48,14 @@ class ResumedMemberTest {
         assertEquals("--initial-cluster", ignored("--initial-cluster=a=http://h1:1", AT_HOME));
         assertEquals("--initial-cluster", ignored("--initial-cluster=other=http://h9:1"));
         assertEquals("--discovery", ignored("--discovery=http://h9/token", AT_HOME));
-        assertEquals("--initial-advertise-peer-urls", ignored("--initial-advertise-peer-urls=http://h9:1"));
-        assertEquals("--peer-addr", ignored("--compat=0.4", "--peer-addr=h9:1"));
+    }
+
+    @Test
+    void itsOwnPeerUrlsFollowTheFlags() throws Exception {
+        assertEquals("", ignored("--initial-advertise-peer-urls=http://h9:1"));
+        assertEquals("", ignored("--compat=0.4", "--peer-addr=h9:1"));
         assertEquals(
-                "--initial-cluster, --initial-advertise-peer-urls",
+                "--initial-cluster",
                 ignored("--initial-cluster=a=http://h9:1", "--initial-advertise-peer-urls=http://h9:1"));
     }
 
@@ -58,37 +63,37 @@ class ResumedMemberTest {
     void theWarningTellsWhatToDoInstead() throws Exception {
         String id = CLUSTER.members().getFirst().hexId();
         assertEquals(
-                "--initial-advertise-peer-urls ignored, because " + data + " holds member " + id + " of cluster "
-                        + Long.toHexString(CLUSTER.clusterId()) + " at http://h1:1; etcdctl member update " + id
-                        + " URL moves it (without a quorum: etcdctl readdress), another --data-dir starts another member",
-                ResumedMember.warning(config("--initial-advertise-peer-urls=http://h9:1"), IDENTITY)
-                        .orElseThrow());
+                List.of("--initial-cluster ignored, because " + data + " holds member " + id + " of cluster "
+                        + Long.toHexString(CLUSTER.clusterId())
+                        + " at http://h1:1; another --data-dir starts another member"),
+                warnings("--initial-cluster=other=http://h9:1"));
     }
 
-    /// As with a copied disk, where the machine's own flags are those of `b`.
+    /// As with a copied disk, where the machine's own flags are those of `b`. The two may also have swapped addresses.
     @Test
-    void itDoesNotRunInThePlaceOfAnotherMember() throws Exception {
-        String[] flags = {"--initial-cluster=" + FOUNDERS, "--initial-advertise-peer-urls=http://h2:1"};
-        StartFailure refusal = assertThrows(StartFailure.class, () -> ResumedMember.of(config(flags), IDENTITY));
+    void itWarnsInThePlaceOfAnotherMember() throws Exception {
         assertEquals(
-                "data directory " + data + " belongs to member "
+                List.of("data directory " + data + " belongs to member "
                         + CLUSTER.members().getFirst().hexId() + ", but http://h2:1 is the address of member "
                         + CLUSTER.members().get(1).hexId()
-                        + "; choose that member's --data-dir, or run etcdctl readdress if the addresses have changed",
-                refusal.getMessage());
+                        + "; unless the addresses have changed, choose that member's --data-dir"),
+                warnings("--initial-cluster=" + FOUNDERS, "--initial-advertise-peer-urls=http://h2:1"));
     }
 
     @Test
     void whoForcesANewClusterMayUseAnyAddress() throws Exception {
-        ServerConfig config = config("--force-new-cluster", "--initial-advertise-peer-urls=http://h2:1");
-        assertEquals(
-                IDENTITY.memberId(), ResumedMember.of(config, IDENTITY).self().id());
+        assertEquals(List.of(), warnings("--force-new-cluster", "--initial-advertise-peer-urls=http://h2:1"));
     }
 
     private String ignored(String... flags) throws StartFailure {
-        return ResumedMember.warning(config(flags), IDENTITY)
+        return warnings(flags).stream()
                 .map(line -> line.substring(0, line.indexOf(" ignored, ")))
+                .findFirst()
                 .orElse("");
+    }
+
+    private List<String> warnings(String... flags) throws StartFailure {
+        return new ResumedMember(StartSettings.of(config(flags)), IDENTITY).warnings();
     }
 
     private ServerConfig config(String... flags) throws StartFailure {

@@ -26,6 +26,11 @@ public final class MemberIds {
         return firstEightBytes(bytes.array());
     }
 
+    /// The ID of the cluster that forms instead of this one if a machine takes over a lost one's registration.
+    public static long successor(long clusterId) {
+        return cluster(List.of(clusterId, clusterId));
+    }
+
     private static long firstEightBytes(byte[] text) {
         return ByteBuffer.wrap(Digests.sha1().digest(text)).getLong();
     }

@@ -65,6 +65,7 @@ public record PublishedCluster(long clusterId, long sequence, String key, List<M
     /// with the name and peer URLs of one of them counts too.
     public boolean descendsFrom(InitialCluster initial) {
         return clusterId == initial.clusterId()
+                || clusterId == MemberIds.successor(initial.clusterId())
                 || members.stream().anyMatch(member -> initial.named(member.name())
                         .filter(first -> first.peerUrls().containsAll(member.peerUrls()))
                         .isPresent());

@@ -28,6 +28,7 @@ import java.util.function.Consumer;
 /// @param leaderId 0 when the member knows no leader, or is of an earlier release
 /// @param memberId the member that responded; 0 when it is of an earlier release
 /// @param mode what a new member inherits
+/// @param history the ID of the history whose data the member holds; 0 for none, and from releases up to 0.3.0
 public record RunningCluster(
         long clusterId,
         List<MemberInfo> members,
@@ -35,7 +36,11 @@ public record RunningCluster(
         int version,
         long leaderId,
         long memberId,
-        ClusterMode mode) {
+        ClusterMode mode,
+        long history) {
+    /// The header in which a Muster member sends the ID of its history.
+    public static final String HISTORY_HEADER = "X-Muster-History";
+
     /// The header in which a Muster member sends the cluster's mode.
     public static final String MODE_HEADER = "X-Muster-Mode";
 
@@ -144,7 +149,8 @@ public record RunningCluster(
                 version == null ? ClusterRecord.FIRST_VERSION : Integer.parseInt(version),
                 Long.parseUnsignedLong(Objects.requireNonNullElse(answer.header(LEADER_HEADER), "0"), 16),
                 Long.parseUnsignedLong(Objects.requireNonNullElse(answer.header(MEMBER_HEADER), "0"), 16),
-                mode == null ? ClusterMode.UNSET : ClusterMode.parse(mode));
+                mode == null ? ClusterMode.UNSET : ClusterMode.parse(mode),
+                Long.parseUnsignedLong(Objects.requireNonNullElse(answer.header(HISTORY_HEADER), "0"), 16));
     }
 
     private static List<Long> ids(String text) {

@@ -66,6 +66,9 @@ final class PeerHttp extends EntryHandler {
                     .put(
                             RunningCluster.MODE_HEADER,
                             settings.port().mode().get().inherited().toText());
+            exchange.response()
+                    .getHeaders()
+                    .put(RunningCluster.HISTORY_HEADER, Long.toHexString(http.cluster.history()));
             http.send(exchange, PeerHttp::writeMembers);
         });
         routes.add(

@@ -15,29 +15,61 @@ import io.muster.http.server.Routes;
 import io.muster.http.server.ServerUrl;
 import io.muster.http.tls.ServerTls;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.member.cluster.JoinProtocol;
+import io.muster.keyspace.server.start.AgreementReply;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /// The peer port of an initial member that has not started yet. It lacks `/members`, so nobody takes it for a cluster.
-final class AgreementPort implements AutoCloseable {
+public final class AgreementPort implements AutoCloseable {
     private final Javalin javalin;
     private final ClientSockets sockets;
+    private final Responder responder;
 
-    private AgreementPort(Javalin javalin, ClientSockets sockets) {
+    private static final class Responder {
+        // Guarded by this.
+        private final SequencedSet<String> callers = new LinkedHashSet<>();
+        private AgreementReply.Waiting state;
+
+        Responder(AgreementReply.Waiting state) {
+            this.state = state;
+        }
+
+        synchronized List<String> show(AgreementReply.Waiting changed) {
+            state = changed;
+            return callers.stream().sorted().toList();
+        }
+
+        synchronized String respond(@Nullable String caller) {
+            if (caller != null && AgreementClient.isPeerUrl(caller)) {
+                callers.addLast(caller);
+                if (callers.size() > AgreementReply.Waiting.CALLERS_MAX) {
+                    callers.removeFirst();
+                }
+            }
+            return AgreementClient.write(state);
+        }
+    }
+
+    private AgreementPort(Javalin javalin, ClientSockets sockets, Responder responder) {
         this.javalin = javalin;
         this.sockets = sockets;
+        this.responder = responder;
     }
 
     /// Listens on the peer URLs that use TLS, which admits only holders of the secret.
-    static AgreementPort open(ServerConfig config, @Nullable ServerTls tls, Supplier<AgreementReply.Waiting> state)
+    public static AgreementPort open(ServerConfig config, @Nullable ServerTls tls, AgreementReply.Waiting state)
             throws StartFailure {
+        var responder = new Responder(state);
         Routes routes = new Routes("bootstrap", Gatekeeper.withoutUsers(Audience.ANYONE));
         routes.add(
-                new Route("GET", AgreementReply.PATH, Audience.ANYONE, Body.IGNORED),
-                exchange ->
-                        PlainText.send(200, JoinProtocol.write(state.get()), exchange.response(), exchange.callback()));
+                new Route("GET", AgreementClient.PATH, Audience.ANYONE, Body.IGNORED),
+                exchange -> PlainText.send(
+                        200,
+                        responder.respond(exchange.request().getHeaders().get(AgreementClient.CALLER_HEADER)),
+                        exchange.response(),
+                        exchange.callback()));
         routes.add(
                 new Route(Route.ANY_METHOD, "/*", Audience.ANYONE, Body.IGNORED),
                 exchange -> PlainText.send(
@@ -56,11 +88,16 @@ final class AgreementPort implements AutoCloseable {
                 setup.jetty.modifyServer(server -> server.setHandler(new EntryHandler(routes, usage)));
                 HttpServerSetup.listen(setup, sockets.listeners(urls, tls), usage);
             });
-            return new AgreementPort(javalin.start(), sockets);
+            return new AgreementPort(javalin.start(), sockets, responder);
         } catch (RuntimeException e) {
             sockets.close();
             throw e;
         }
+    }
+
+    /// Responds with this from now on, and returns the peer URLs of the latest callers.
+    public List<String> show(AgreementReply.Waiting state) {
+        return responder.show(state);
     }
 
     @Override

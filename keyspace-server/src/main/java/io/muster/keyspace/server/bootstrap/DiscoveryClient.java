@@ -13,6 +13,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 
 /// The client of a discovery service. It sends one request per call and turns each response into a
 /// [DiscoveryAnswer]. It blocks until the response arrives; an interrupt ends the call.
@@ -31,9 +32,10 @@ public final class DiscoveryClient {
         return send(WebRequest.get(uri).within(patience));
     }
 
-    /// Waits for an event without a time limit, or until the connection to the service is lost.
-    public DiscoveryAnswer await(URI uri) throws InterruptedException {
-        return send(WebRequest.get(uri));
+    /// Waits for an event until the limit, or until the connection to the service is lost.
+    public DiscoveryAnswer await(URI uri, Optional<Duration> limit) throws InterruptedException {
+        WebRequest request = WebRequest.get(uri);
+        return send(limit.map(request::within).orElse(request));
     }
 
     /// Writes a value. After [DiscoveryAnswer.Broken] and [DiscoveryAnswer.TimedOut], it may have been

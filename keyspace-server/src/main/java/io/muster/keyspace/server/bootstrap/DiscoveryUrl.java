@@ -43,10 +43,6 @@ public record DiscoveryUrl(String spelling, String service, String directory) {
         return at("?quorum=false&recursive=false&sorted=false");
     }
 
-    URI registration(String id) {
-        return at("/" + id + "?quorum=false&recursive=false&sorted=false");
-    }
-
     URI creation(String id) {
         return at("/" + id + "?prevExist=false");
     }

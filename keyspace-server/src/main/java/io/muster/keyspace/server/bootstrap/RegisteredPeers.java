@@ -1,80 +1,72 @@
 package io.muster.keyspace.server.bootstrap;
 
-import io.muster.keyspace.Event;
-import io.muster.keyspace.Key;
-import io.muster.keyspace.Node;
-import java.util.Comparator;
+import io.muster.member.cluster.InitialCluster;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The members that have registered under a token, in the order of their registration.
+/// The members that have registered under a token.
 ///
-/// @param directory the token's key
-/// @param size the number of founders of the cluster
-/// @param registrations all registrations, by createdIndex
+/// @param size the number of initial members
+/// @param registrations in the order of their creation
 /// @param index the index up to which the list is complete
-record RegisteredPeers(Key directory, int size, List<Node> registrations, long index) {
-    RegisteredPeers {
-        registrations = registrations.stream()
-                .sorted(Comparator.comparingLong(Node::createdIndex))
-                .toList();
+public record RegisteredPeers(int size, List<Entry> registrations, long index) {
+
+    /// One registration.
+    ///
+    /// @param id the name of its key
+    /// @param value `name=peer-url`, unless it is malformed
+    public record Entry(String id, String value) {}
+
+    public RegisteredPeers {
+        registrations = List.copyOf(registrations);
     }
 
-    static RegisteredPeers of(Node directory, int size, long index) {
-        List<Node> visible = directory.nodes().stream()
-                .filter(node -> !node.key().isHidden())
-                .toList();
-        return new RegisteredPeers(directory.key(), size, visible, index);
-    }
-
-    /// The founders; fewer than `size` while the list is incomplete.
-    List<Node> founders() {
+    /// The initial members; fewer than `size` while the list is incomplete.
+    public List<Entry> initial() {
         return registrations.subList(0, Math.min(size, registrations.size()));
     }
 
-    boolean isComplete() {
+    public boolean isComplete() {
         return registrations.size() >= size;
     }
 
-    boolean hasFounder(String id) {
-        return founders().stream().anyMatch(node -> node.key().name().equals(id));
+    public boolean isInitial(String id) {
+        return initial().stream().anyMatch(entry -> entry.id().equals(id));
     }
 
     /// The first of these IDs to have registered.
-    Optional<String> first(Set<String> ids) {
-        return registrations.stream()
-                .map(node -> node.key().name())
-                .filter(ids::contains)
-                .findFirst();
+    public Optional<String> first(Set<String> ids) {
+        return registrations.stream().map(Entry::id).filter(ids::contains).findFirst();
     }
 
-    boolean has(String id) {
-        return registrations.stream().anyMatch(node -> node.key().name().equals(id));
+    public boolean has(String id) {
+        return registrations.stream().anyMatch(entry -> entry.id().equals(id));
     }
 
-    /// Whether an event is a new registration that can be added to this list.
-    boolean canTake(Event event) {
-        Key key = event.node().key();
-        return event.created() && key.parent().equals(directory) && !key.isHidden() && !has(key.name());
+    /// The initial members as the text form of an [InitialCluster].
+    public String text() {
+        return initial().stream().map(Entry::value).collect(Collectors.joining(","));
     }
 
-    RegisteredPeers with(Node newcomer) {
+    /// The peer URLs of the well-formed registrations.
+    public List<String> peerUrls() {
+        return initial().stream().flatMap(RegisteredPeers::peerUrls).toList();
+    }
+
+    private static Stream<String> peerUrls(Entry entry) {
+        try {
+            return InitialCluster.parse(entry.value(), "").members().stream()
+                    .flatMap(member -> member.peerUrls().stream());
+        } catch (IllegalArgumentException _) {
+            return Stream.empty();
+        }
+    }
+
+    RegisteredPeers with(List<Entry> newcomers, long newIndex) {
         return new RegisteredPeers(
-                directory,
-                size,
-                Stream.concat(registrations.stream(), Stream.of(newcomer)).toList(),
-                newcomer.modifiedIndex());
-    }
-
-    /// The founders' registrations as the text form of an `InitialCluster`.
-    String text() {
-        return String.join(
-                ",",
-                founders().stream()
-                        .map(node -> Objects.requireNonNullElse(node.value(), ""))
-                        .toList());
+                size, Stream.concat(registrations.stream(), newcomers.stream()).toList(), newIndex);
     }
 }

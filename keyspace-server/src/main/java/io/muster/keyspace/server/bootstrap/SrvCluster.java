@@ -38,10 +38,7 @@ public final class SrvCluster {
             String domain, String service, String token, String name, List<String> peerUrls, Consumer<String> notice) {
         Set<String> own = peerUrls.stream().map(PeerUrl::resolved).collect(Collectors.toSet());
         SrvCluster cluster = new SrvCluster(name, own, notice);
-        List<String> faults = new ArrayList<>();
-        String suffix = service.isEmpty() ? "" : "-" + service;
-        cluster.add("etcd-server-ssl" + suffix, "https://", domain, faults);
-        cluster.add("etcd-server" + suffix, "http://", domain, faults);
+        List<String> faults = cluster.addAll(domain, service);
         if (faults.size() == 2) {
             faults.forEach(notice);
             notice.accept("SRV discovery failed: too many errors querying DNS SRV records");
@@ -55,6 +52,24 @@ public final class SrvCluster {
                     + ", or set --initial-advertise-peer-urls to an address in the records: " + found.format());
         }
         return found;
+    }
+
+    /// The peer URLs in the records, as far as they can be read now.
+    public static List<String> peerUrls(String domain, String service) {
+        SrvCluster cluster = new SrvCluster("", Set.of(), _ -> {});
+        var _ = cluster.addAll(domain, service);
+        return cluster.founders.stream()
+                .map(entry -> entry.substring(entry.indexOf('=') + 1))
+                .toList();
+    }
+
+    /// Returns the lookups that have failed.
+    private List<String> addAll(String domain, String service) {
+        List<String> faults = new ArrayList<>();
+        String suffix = service.isEmpty() ? "" : "-" + service;
+        add("etcd-server-ssl" + suffix, "https://", domain, faults);
+        add("etcd-server" + suffix, "http://", domain, faults);
+        return faults;
     }
 
     private void add(String service, String scheme, String domain, List<String> faults) {

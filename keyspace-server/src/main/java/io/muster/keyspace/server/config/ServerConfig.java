@@ -53,11 +53,6 @@ public record ServerConfig(
         return mode != ServerMode.PROXY && join.filter(JoinSettings::isAuto).isPresent();
     }
 
-    /// Whether a former proxy starts as a new member.
-    public boolean convertsProxy() {
-        return mode != ServerMode.PROXY && join.filter(named -> !named.isAuto()).isPresent();
-    }
-
     public Optional<PodSettings> pod() {
         return join.flatMap(JoinSettings::pod);
     }

@@ -1,6 +1,8 @@
 package io.muster.keyspace.server.join;
 
 import io.muster.common.secret.SecretTls;
+import io.muster.common.tls.TlsRefusal;
+import io.muster.common.tls.TlsSource;
 import io.muster.common.tls.UnusableTls;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.RequestFailure;
@@ -10,6 +12,8 @@ import io.muster.http.client.WebResponse;
 import io.muster.http.tls.ClientTls;
 import io.muster.http.tls.TlsRules;
 import io.muster.keyspace.server.config.JoinSettings;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.start.JoinReply;
 import io.muster.keyspace.wire.MessageJson;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.JoinProtocol;
@@ -27,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 
 /// The requests of [JoinProtocol].
-final class JoinClient implements AutoCloseable {
+public final class JoinClient implements AutoCloseable {
     private static final Duration PLAN_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(60);
     private static final int MAX_BYTES = 1 << 20;
@@ -40,60 +44,68 @@ final class JoinClient implements AutoCloseable {
     static final class Declined extends Exception {
         private static final long serialVersionUID = 1;
 
-        /// Whether waiting may help.
-        final boolean temporary;
-
-        /// Whether a member stands in the way, whatever other endpoints respond.
-        final boolean conflict;
-
-        /// Whether the cluster needs no further member now.
-        final boolean noPlace;
-
-        final String reason;
+        final transient JoinReply.Declined reply;
         /// Whether the credentials are missing or wrong.
         final boolean denied;
 
         Declined(String endpoint, String reason, int status) {
-            super(endpoint + ": " + reason.replaceAll("\\p{Cc}", " "), null, false, false);
-            this.temporary = status >= 500 || status == 429;
-            this.conflict = status == 409;
-            this.noPlace = status == JoinProtocol.NO_PLACE;
-            this.reason = reason.replaceAll("\\p{Cc}", " ");
-            this.denied = status == 401;
+            this(JoinReply.Declined.ofStatus(endpoint, status, reason.replaceAll("\\p{Cc}", " ")), status == 401);
+        }
+
+        private Declined(JoinReply.Declined reply, boolean denied) {
+            super(reply.endpoint() + ": " + reply.reason(), null, false, false);
+            this.reply = reply;
+            this.denied = denied;
         }
     }
 
-    JoinClient(JoinSettings settings, TlsRules ofClients) throws StartFailure {
+    /// Uses the credentials of `--join`, or else the server's own certificate.
+    ///
+    /// @param user `name:password`; empty for the server's own, if it has one
+    public JoinClient(ServerConfig config, String user) throws StartFailure {
+        TlsSource tls = config.join().map(JoinSettings::tls).orElseGet(config.tls()::toClientPorts);
+        TlsRules ofClients = config.tls().clients().rules();
         try {
             // The allowed names are those of clients, not of servers.
             var rules = new TlsRules(ofClients.protocols(), ofClients.crl(), List.of(), List.of());
-            http = BootstrapHttp.toPeers(ClientTls.of(settings.tls(), rules, null));
+            http = BootstrapHttp.toPeers(ClientTls.of(tls, rules, null));
         } catch (UnusableTls e) {
             throw new StartFailure("cannot use the TLS files of --join: " + e.line(), e);
         }
-        hasSecret = settings.tls() instanceof SecretTls;
-        byte[] login = settings.login().getBytes(StandardCharsets.UTF_8);
+        hasSecret = tls instanceof SecretTls;
+        byte[] login = (user.isEmpty() ? config.join().map(JoinSettings::login).orElse("") : user)
+                .getBytes(StandardCharsets.UTF_8);
         headers = login.length == 0
                 ? Map.of()
                 : Map.of("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
     }
 
+    /// Asks what a join would do.
+    ///
     /// @param grows whether to ask for an additional place if none is open
-    JoinPlan plan(String endpoint, Applicant self, boolean grows) throws Declined, InterruptedException {
-        return grows
-                ? post(endpoint, JoinProtocol.PLAN, self.candidate(), JoinPlan.class, PLAN_TIMEOUT)
-                : post(endpoint, JoinProtocol.AUTO_PLAN, self, JoinPlan.class, PLAN_TIMEOUT);
+    public JoinReply plan(String endpoint, Applicant self, boolean grows) throws InterruptedException {
+        try {
+            return new JoinReply.Planned(
+                    grows
+                            ? post(endpoint, JoinProtocol.PLAN, self.candidate(), JoinPlan.class, PLAN_TIMEOUT)
+                            : post(endpoint, JoinProtocol.AUTO_PLAN, self, JoinPlan.class, PLAN_TIMEOUT));
+        } catch (Declined e) {
+            return e.reply;
+        }
     }
 
-    Admitted commit(String endpoint, Applicant self, boolean grows, JoinPlan plan)
-            throws Declined, InterruptedException {
+    public JoinReply commit(String endpoint, Applicant self, boolean grows, JoinPlan plan) throws InterruptedException {
         Record order = grows ? new JoinOrder(self.candidate(), plan) : new AutoOrder(self, plan);
-        return post(
-                endpoint,
-                grows ? JoinProtocol.COMMIT : JoinProtocol.AUTO_COMMIT,
-                order,
-                Admitted.class,
-                COMMIT_TIMEOUT);
+        try {
+            return new JoinReply.Added(post(
+                    endpoint,
+                    grows ? JoinProtocol.COMMIT : JoinProtocol.AUTO_COMMIT,
+                    order,
+                    Admitted.class,
+                    COMMIT_TIMEOUT));
+        } catch (Declined e) {
+            return e.reply;
+        }
     }
 
     @Override
@@ -118,7 +130,10 @@ final class JoinClient implements AutoCloseable {
             String hint = e.isUnreachable() || e.isLate() || hasSecret
                     ? ""
                     : "; check the URL's scheme, --join-cacert, --join-cert and --join-key";
-            throw new Declined(endpoint, e.reason() + hint, 503);
+            JoinReply.Kind kind = e.kind() instanceof RequestFailure.RefusedByTls(TlsRefusal.OwnCertificateRejected _)
+                    ? JoinReply.Kind.CERTIFICATE_REJECTED
+                    : JoinReply.Kind.TEMPORARY;
+            throw new Declined(new JoinReply.Declined(endpoint, kind, e.reason() + hint), false);
         } catch (IOException _) {
             throw new Declined(endpoint, "the response is not that of a Muster member; correct --join", 400);
         }

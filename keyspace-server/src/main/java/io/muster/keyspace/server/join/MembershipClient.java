@@ -6,10 +6,12 @@ import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
 import io.muster.http.tls.TlsSettings;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.config.JoinSettings;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.TlsConfig;
 import io.muster.keyspace.server.proxy.ClusterFile;
+import io.muster.keyspace.server.start.CloneCheck;
+import io.muster.keyspace.server.start.JoinReply;
+import io.muster.keyspace.server.start.StartSettings;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.LeaveProtocol;
 import io.muster.member.cluster.LeaveProtocol.LeaveOrder;
@@ -60,14 +62,7 @@ public final class MembershipClient implements AutoCloseable {
     /// @param login `name:password`; empty for the server's own, if it has one
     public MembershipClient(ServerConfig config, String login) throws StartFailure {
         this.config = config;
-        TlsSettings clients = config.tls().clients();
-        var settings = new JoinSettings(
-                List.of(),
-                login.isEmpty() ? config.join().map(JoinSettings::login).orElse("") : login,
-                config.join().map(JoinSettings::tls).orElseGet(config.tls()::toClientPorts),
-                Duration.ZERO,
-                Optional.empty());
-        this.client = new JoinClient(settings, clients.rules());
+        this.client = new JoinClient(config, login);
     }
 
     /// The client URLs of the other members, according to the peers that the server's data directory names.
@@ -98,7 +93,14 @@ public final class MembershipClient implements AutoCloseable {
 
     /// See [CloneCheck#objection].
     public Optional<String> cloneObjection(MemberIdentity own) throws StartFailure, InterruptedException {
-        return CloneCheck.objection(config, own, toPeers());
+        StartSettings settings = StartSettings.of(config);
+        List<String> urls = CloneCheck.originalUrls(settings, own.memberId(), own.members());
+        if (urls.isEmpty()) {
+            return Optional.empty();
+        }
+        try (WebClient http = BootstrapHttp.toPeers(toPeers())) {
+            return CloneCheck.objection(settings, own.clusterId(), own.memberId(), PeerProbe.at(http, urls));
+        }
     }
 
     private List<String> clientUrls(List<MemberInfo> peers, long clusterId, long self)
@@ -154,11 +156,11 @@ public final class MembershipClient implements AutoCloseable {
                                             : ", or that user's certificate in ETCD_JOIN_CERT and ETCD_JOIN_KEY"),
                             false);
                 }
-                if (e.conflict) {
+                if (e.reply.kind() == JoinReply.Kind.CONFLICT) {
                     throw new RequestRefused(String.valueOf(e.getMessage()), false);
                 }
                 reasons.add(e.getMessage());
-                temporary |= e.temporary;
+                temporary |= e.reply.kind() != JoinReply.Kind.REJECTED;
             }
         }
         throw new RequestRefused(

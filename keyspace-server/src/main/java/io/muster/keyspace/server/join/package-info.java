@@ -1,4 +1,4 @@
-/// A new member's side of `--join`: it finds the running cluster, and has itself added.
+/// The requests with which a server joins or leaves a running cluster.
 @NullMarked
 package io.muster.keyspace.server.join;
 

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.pod;
 
 import io.muster.common.os.DurableFile;
 import io.muster.keyspace.server.config.PodSettings;
+import io.muster.keyspace.server.start.PodReply;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.storage.FilePermissions;
 import io.muster.storage.MemberIdentity;
@@ -23,32 +24,25 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
     private static final String EMPTY = "empty";
     private static final String SHARED = "member";
 
-    /// What a pod without data does while no member responds.
-    sealed interface Step {
-        /// Starts a new cluster as its only member.
-        record Bootstrap(InitialCluster cluster) implements Step {}
-
-        record Wait(String reason) implements Step {}
-    }
-
-    Step next(int replicas) throws IOException, InterruptedException {
+    /// Claims the right to start a new cluster, for a pod without data while no member responds.
+    PodReply claim(int replicas) throws IOException, InterruptedException {
         KubernetesApi.Entries entries = api.read();
         String recorded = entries.values().get(CLUSTER);
         List<String> others = withData(entries, replicas);
         boolean isNew = recorded == null && !entries.hadCluster();
         if (isNew && pod.ordinal() == 0 && others.isEmpty()) {
             FilePermissions.makeDirectory(dataDir);
-            DurableFile.write(claim(), UUID.randomUUID().toString(), DurableFile.OWNER_ONLY);
-            return record(entries, claimed().clusterId(), true) ? new Step.Bootstrap(claimed()) : next(replicas);
+            DurableFile.write(claimFile(), UUID.randomUUID().toString(), DurableFile.OWNER_ONLY);
+            return record(entries, claimed().clusterId(), true) ? new PodReply.Claimed(claimed()) : claim(replicas);
         }
-        if (Files.exists(claim()) && Long.toHexString(claimed().clusterId()).equals(recorded)) {
-            return new Step.Bootstrap(claimed());
+        if (Files.exists(claimFile()) && Long.toHexString(claimed().clusterId()).equals(recorded)) {
+            return new PodReply.Claimed(claimed());
         }
         Map<String, String> values = new TreeMap<>(entries.values());
         if (!EMPTY.equals(values.put(name(), EMPTY))) {
             var _ = api.replace(entries, values);
         }
-        return new Step.Wait(
+        return new PodReply.Denied(
                 isNew
                         ? "a new cluster needs " + (others.isEmpty() ? List.of(pod.nameOf(0)) : others)
                                 + " to start without data"
@@ -84,7 +78,7 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
     ///
     /// @param alone whether it is the only member; only an old copy has that mark while the ConfigMap lists the pod
     Optional<String> confirm(long clusterId, boolean alone) throws IOException, InterruptedException {
-        Files.deleteIfExists(claim());
+        Files.deleteIfExists(claimFile());
         if (!alone && Files.deleteIfExists(soleMark())) {
             DurableFile.forceDirectory(dataDir);
         }
@@ -145,7 +139,7 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
 
     private InitialCluster claimed() throws IOException {
         return new InitialCluster(
-                List.of(InitialCluster.member(name(), List.of(pod.peerUrl()), Files.readString(claim()))));
+                List.of(InitialCluster.member(name(), List.of(pod.peerUrl()), Files.readString(claimFile()))));
     }
 
     private Path soleMark() {
@@ -153,7 +147,7 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
     }
 
     // The first pod may be killed after it has changed the ConfigMap, and before its member exists.
-    private Path claim() {
+    private Path claimFile() {
         return dataDir.resolve("bootstrap");
     }
 }

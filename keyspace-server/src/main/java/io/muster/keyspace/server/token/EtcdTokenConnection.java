@@ -17,7 +17,7 @@ import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.TxnResponse;
 import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
-import io.muster.keyspace.server.bootstrap.TokenJoin;
+import io.muster.keyspace.server.bootstrap.GrpcTransport;
 import io.muster.member.token.TokenFailure;
 import io.muster.member.token.TokenFailure.Kind;
 import io.muster.member.token.TokenKey;
@@ -38,8 +38,7 @@ final class EtcdTokenConnection implements TokenConnection {
 
     // Only a caller of this method loads the library for gRPC.
     static TokenConnection open(ClusterSource.Token source) throws StartFailure {
-        return new EtcdTokenConnection(
-                TokenJoin.connect(source.etcd(), source.etcd().clientTls()), source.token());
+        return new EtcdTokenConnection(GrpcTransport.connect(source.etcd()), source.token());
     }
 
     @Override

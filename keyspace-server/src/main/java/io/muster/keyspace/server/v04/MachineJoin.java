@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.muster.http.client.WebClient;
 import io.muster.http.client.WebRequest;
 import io.muster.http.client.WebResponse;
-import io.muster.keyspace.server.bootstrap.Sleeper;
 import io.muster.member.cluster.RunningCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -18,18 +17,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// A machine's way into a running cluster as in etcd 0.4. In several rounds, it asks each known peer for the
+/// A machine's way into a running cluster as in etcd 0.4. It asks each known peer for the
 /// cluster's configuration and machines, and then to join (`/join`). Source: the client of etcd 0.4's peer
 /// server.
 ///
 /// @param http for requests to the peers
 /// @param notice gets each step as one line
-public record MachineJoin(WebClient http, Sleeper sleeper, Consumer<String> notice) {
+public record MachineJoin(WebClient http, Consumer<String> notice) {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final double SYNC_SECONDS = 5;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /// The result of the attempts.
+    /// The result of an attempt.
     public sealed interface Result {
         /// The machine is a member.
         ///
@@ -38,14 +37,14 @@ public record MachineJoin(WebClient http, Sleeper sleeper, Consumer<String> noti
 
         /// All places are taken.
         ///
+        /// @param peerUrls the peers that were asked
         /// @param syncInterval the pause before the next attempt
-        record Standby(int activeSize, Duration syncInterval) implements Result {}
+        record Standby(List<String> peerUrls, int activeSize, Duration syncInterval) implements Result {}
 
         /// No peer accepted the machine.
         ///
-        /// @param reason in etcd's words
         /// @param answers the last response of each peer
-        record Failed(String reason, Map<String, String> answers) implements Result {
+        record Failed(Map<String, String> answers) implements Result {
             public Failed {
                 answers = Collections.unmodifiableMap(new LinkedHashMap<>(answers));
             }
@@ -55,30 +54,22 @@ public record MachineJoin(WebClient http, Sleeper sleeper, Consumer<String> noti
     /// The machine that wants to join.
     public record Machine(String name, String peerUrl, String clientUrl) {}
 
-    /// Repeats its requests until one succeeds or all rounds are over.
-    ///
-    /// @param peerUrls the peers to ask
-    /// @param pause the pause between two rounds
-    public Result join(Machine machine, List<String> peerUrls, int rounds, Duration pause) throws InterruptedException {
+    /// Asks each of these peers once, until one responds.
+    public Result join(Machine machine, List<String> peerUrls) throws InterruptedException {
         Map<String, String> answers = new LinkedHashMap<>();
-        for (int round = 1; round <= rounds; round++) {
-            for (String peer : peerUrls) {
-                try {
-                    return ask(machine, peer);
-                } catch (IOException | IllegalArgumentException e) {
-                    String answer = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
-                    answers.put(peer, answer);
-                    notice.accept("cannot join to cluster via " + peer + ": " + answer);
-                }
-            }
-            if (round < rounds) {
-                sleeper.pause(pause);
+        for (String peer : peerUrls) {
+            try {
+                return ask(machine, peer, peerUrls);
+            } catch (IOException | IllegalArgumentException e) {
+                String answer = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+                answers.put(peer, answer);
+                notice.accept("cannot join to cluster via " + peer + ": " + answer);
             }
         }
-        return new Result.Failed("fail joining the cluster via given peers after " + rounds + " retries", answers);
+        return new Result.Failed(answers);
     }
 
-    private Result ask(Machine machine, String peer) throws IOException, InterruptedException {
+    private Result ask(Machine machine, String peer, List<String> peerUrls) throws IOException, InterruptedException {
         JsonNode machines = read(get(peer + "/v2/admin/machines"));
         JsonNode config = read(get(peer + "/v2/admin/config"));
         int activeSize = config.path("activeSize").asInt();
@@ -88,6 +79,7 @@ public record MachineJoin(WebClient http, Sleeper sleeper, Consumer<String> noti
         }
         if (!known && machines.size() >= activeSize) {
             return new Result.Standby(
+                    peerUrls,
                     activeSize,
                     Duration.ofMillis(
                             Math.round(1_000 * config.path("syncInterval").asDouble(SYNC_SECONDS))));

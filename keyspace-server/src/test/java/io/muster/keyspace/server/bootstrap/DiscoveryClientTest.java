@@ -39,16 +39,17 @@ class DiscoveryClientTest {
         service.on("GET /a", silence()).on("GET /b", text(200, ""));
 
         assertInstanceOf(DiscoveryAnswer.Broken.class, client.get(service.uri("/a")));
-        assertInstanceOf(DiscoveryAnswer.Broken.class, client.await(service.uri("/a")));
+        assertInstanceOf(DiscoveryAnswer.Broken.class, client.await(service.uri("/a"), Optional.empty()));
         assertEquals(
                 new DiscoveryAnswer.Broken("it ended its answer before the first byte"),
-                client.await(service.uri("/b")));
+                client.await(service.uri("/b"), Optional.empty()));
     }
 
     @Test
     void unknownHostIsNamedAsSuch() throws Exception {
         assertEquals(
-                new DiscoveryAnswer.Broken("no such host"), client.await(URI.create("http://nowhere.invalid:1/a")));
+                new DiscoveryAnswer.Broken("no such host"),
+                client.await(URI.create("http://nowhere.invalid:1/a"), Optional.empty()));
     }
 
     @Test

@@ -16,18 +16,21 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.http.client.WebClient;
-import io.muster.keyspace.server.bootstrap.JoinResult.Joined;
-import io.muster.keyspace.server.bootstrap.JoinResult.Reason;
-import io.muster.keyspace.server.bootstrap.JoinResult.Refused;
-import io.muster.member.cluster.BootstrapHttp;
+import io.muster.host.process.StartFailure;
+import io.muster.keyspace.server.ClusterStart;
+import io.muster.keyspace.server.bootstrap.DiscoveryRefusal.Reason;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.start.InstantScheduler;
+import io.muster.keyspace.server.start.StartStep;
+import io.muster.member.cluster.InitialCluster;
 import io.muster.member.cluster.MemberIds;
 import io.muster.storage.RegistrationFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,14 +45,14 @@ class DiscoveryJoinTest {
     private final String self = Long.toHexString(MemberIds.member(List.of("http://127.0.0.1:24381"), service.url()));
     private final List<Duration> pauses = new ArrayList<>();
     private final List<String> notices = new ArrayList<>();
-    private final WebClient http = BootstrapHttp.open(Optional.empty());
+    private Runnable duringPause = () -> {};
 
     @TempDir
     private Path directory;
 
     @AfterEach
     void close() {
-        http.close();
+
         service.close();
     }
 
@@ -64,7 +67,16 @@ class DiscoveryJoinTest {
         assertJoined(N2 + "," + N1 + "," + N3);
 
         assertEquals(
-                List.of(size(), listing(), creation() + " value=" + N1, arrival(9), size(), listing(), nextArrival(21)),
+                List.of(
+                        size(),
+                        listing(),
+                        publication(),
+                        creation() + " value=" + N1,
+                        arrival(9),
+                        size(),
+                        listing(),
+                        nextArrival(21),
+                        publication()),
                 service.requests());
         assertTrue(notices.contains("discovery: found self " + self + " in the cluster: " + N1), notices.toString());
         assertTrue(notices.contains("discovery: found 2 peer(s), waiting for 1 more"), notices.toString());
@@ -85,7 +97,7 @@ class DiscoveryJoinTest {
     void fullTokenIsRefusedWithoutRegistering() throws Exception {
         service.on(size(), value("_config/size", "2", 5)).on(listing(), listingOf(9, "b2", N2, 7, "c3", N3, 8));
 
-        Refused refused = assertRefused(Reason.CLUSTER_FULL);
+        DiscoveryRefusal refused = assertRefused(Reason.CLUSTER_FULL);
 
         assertEquals(
                 "discovery: cluster is full: discovery token " + service.url()
@@ -122,10 +134,11 @@ class DiscoveryJoinTest {
                         + ": it answered 404 text/plain; charset=utf-8, not in the protocol; give the whole URL that the discovery service's /new answered",
                 assertRefused(Reason.BAD_ENDPOINT).line());
 
-        for (String url : List.of("127.0.0.1:8087/x", "http://127.0.0.1:8087/", "http:///x", "http://a b/x")) {
-            var refused = assertInstanceOf(Refused.class, join(url));
+        for (String url : List.of("http://127.0.0.1:8087/", "http:///x", "http://a b/x")) {
+            DiscoveryRefusal refused = refusal(join(url));
             assertEquals(Reason.BAD_ENDPOINT, refused.reason(), refused.line());
         }
+        assertThrows(StartFailure.class, () -> join("127.0.0.1:8087/x"));
         assertEquals(List.of(), pauses);
     }
 
@@ -159,7 +172,7 @@ class DiscoveryJoinTest {
         service.on(listing(), listingOf(7));
         for (String size : List.of("abc", "0", "-1", "+1", "", "99999999999999999999")) {
             service.on(size(), value("_config/size", size, 5));
-            Refused refused = assertRefused(Reason.BAD_SIZE);
+            DiscoveryRefusal refused = assertRefused(Reason.BAD_SIZE);
             assertTrue(refused.line().contains("asks for '" + size + "' members"), refused.line());
         }
     }
@@ -170,21 +183,22 @@ class DiscoveryJoinTest {
                 .on(listing(), listingOf(9, self, N1, 7))
                 .on(creation(), error(412, 105, "Key already exists", "/_etcd/registry/" + TOKEN + "/" + self));
 
-        Refused refused = assertRefused(Reason.DUPLICATE_ID);
+        DiscoveryRefusal refused = assertRefused(Reason.DUPLICATE_ID);
 
         assertTrue(
                 refused.line()
                         .startsWith("discovery: found duplicate id: member \"n1\" (" + self
                                 + ") has previously registered with discovery service token " + service.url()),
                 refused.line());
-        assertEquals(1, refused.exitCode());
+        assertEquals(
+                1, assertInstanceOf(StartStep.Refuse.class, join(service.url())).exitCode());
     }
 
     @Test
     void twoMembersOfOneNameAreRefused() throws Exception {
         completeWith("n1=http://127.0.0.1:24382");
 
-        Refused refused = assertRefused(Reason.DUPLICATE_NAME);
+        DiscoveryRefusal refused = assertRefused(Reason.DUPLICATE_NAME);
 
         assertTrue(refused.line().contains("found duplicate name"), refused.line());
         assertTrue(refused.line().contains(N1 + ",n1=http://127.0.0.1:24382"), refused.line());
@@ -206,26 +220,17 @@ class DiscoveryJoinTest {
         service.close();
         ScriptedService[] later = new ScriptedService[1];
         String url = "http://127.0.0.1:" + port + "/" + TOKEN;
-        Sleeper pauser = delay -> {
-            pauses.add(delay);
+        duringPause = () -> {
             if (pauses.size() == 4) {
                 later[0] = new ScriptedService(port).on(size(), value("_config/size", "0", 5));
                 later[0].on(listing(), listingOf(7));
             }
         };
 
-        JoinResult result = DiscoveryJoin.join(
-                http,
-                pauser,
-                notices::add,
-                url,
-                "n1",
-                List.of("http://127.0.0.1:24381"),
-                file(),
-                RegistrationCheck.NONE);
+        StartStep.Outcome result = join(url);
         later[0].close();
 
-        assertEquals(Reason.BAD_SIZE, assertInstanceOf(Refused.class, result).reason());
+        assertEquals(Reason.BAD_SIZE, refusal(result).reason());
         assertEquals(
                 List.of(Duration.ofSeconds(2), Duration.ofSeconds(4), Duration.ofSeconds(8), Duration.ofSeconds(16)),
                 pauses);
@@ -253,7 +258,6 @@ class DiscoveryJoinTest {
         service.on(size(), value("_config/size", "1", 5))
                 .on(listing(), listingOf(7), listingOf(9, self, N1, 8))
                 .on(creation(), text(500, ""))
-                .on(registration(), value(self, N1, 8))
                 .on(arrival(8), event("create", self, N1, 8));
 
         assertJoined(N1);
@@ -265,9 +269,8 @@ class DiscoveryJoinTest {
     @Test
     void registrationThatNeverArrivedIsMadeAgain() throws Exception {
         service.on(size(), value("_config/size", "1", 5))
-                .on(listing(), listingOf(7), listingOf(9, self, N1, 8))
+                .on(listing(), listingOf(7), listingOf(7), listingOf(9, self, N1, 8))
                 .on(creation(), silence(), event("create", self, N1, 8))
-                .on(registration(), error(404, 100, "Key not found", "/_etcd/registry/" + TOKEN + "/" + self))
                 .on(arrival(8), event("create", self, N1, 8));
 
         assertJoined(N1);
@@ -277,10 +280,19 @@ class DiscoveryJoinTest {
     void lostAnswerDoesNotMakeAnEarlierRegistrationOnesOwn() throws Exception {
         service.on(size(), value("_config/size", "2", 5))
                 .on(listing(), listingOf(7, self, N1, 6))
-                .on(creation(), text(500, ""))
-                .on(registration(), value(self, N1, 6));
+                .on(creation(), text(500, ""));
 
         assertRefused(Reason.DUPLICATE_ID);
+    }
+
+    @Test
+    void lostAnswerDoesNotMakeASimultaneousRegistrationOnesOwn() throws Exception {
+        service.on(size(), value("_config/size", "2", 5))
+                .on(listing(), listingOf(7), listingOf(9, self, "twin=http://127.0.0.1:24381", 8))
+                .on(creation(), text(500, ""));
+
+        assertRefused(Reason.DUPLICATE_ID);
+        assertEquals(Set.of(), file().ids());
     }
 
     @Test
@@ -348,21 +360,8 @@ class DiscoveryJoinTest {
         service.on(size(), value("_config/size", "1", 5))
                 .on(listing(), listingOf(7), listingOf(9, self, N1, 8))
                 .on(creation(), silence());
-        Sleeper powerLoss = _ -> {
-            throw new InterruptedException();
-        };
-        assertThrows(
-                InterruptedException.class,
-                () -> DiscoveryJoin.join(
-                        http,
-                        powerLoss,
-                        notices::add,
-                        service.url(),
-                        "n1",
-                        List.of("http://127.0.0.1:24381"),
-                        file(),
-                        RegistrationCheck.NONE));
-
+        duringPause = () -> Thread.currentThread().interrupt();
+        assertThrows(InterruptedException.class, () -> join(service.url()));
         assertJoined(N1);
     }
 
@@ -372,7 +371,6 @@ class DiscoveryJoinTest {
         service.on(size(), value("_config/size", "1", 5))
                 .on(listing(), listingOf(7), listingOf(9, self, N1, 8))
                 .on(creation(), error(412, 105, "Key already exists", self))
-                .on(registration(), value(self, N1, 8))
                 .on(arrival(8), event("create", self, N1, 8));
 
         assertJoined(N1);
@@ -400,35 +398,43 @@ class DiscoveryJoinTest {
                 .on(arrival(8), event("create", self, N1, 8));
     }
 
-    private JoinResult join(String url) throws InterruptedException {
-        return DiscoveryJoin.join(
-                http,
-                pauses::add,
-                notices::add,
-                url,
-                "n1",
-                List.of("http://127.0.0.1:24381"),
-                file(),
-                RegistrationCheck.NONE);
+    private StartStep.Outcome join(String url) throws StartFailure, InterruptedException {
+        var config = ServerConfig.parse(
+                List.of(
+                        "--name=n1",
+                        "--data-dir=" + file().dataDir(),
+                        "--discovery=" + url,
+                        "--discovery-fallback=exit",
+                        "--initial-advertise-peer-urls=http://127.0.0.1:24381"),
+                Map.of());
+        var scheduler = new InstantScheduler(pause -> {
+            pauses.add(pause);
+            duringPause.run();
+        });
+        return ClusterStart.run(config, scheduler, (_, line) -> notices.add(line));
     }
 
-    private void assertJoined(String members) throws InterruptedException {
-        JoinResult result = join(service.url());
-        assertEquals(members, assertInstanceOf(Joined.class, result).cluster().format());
+    private void assertJoined(String members) throws Exception {
+        var bootstrap = assertInstanceOf(StartStep.Bootstrap.class, join(service.url()));
+        assertEquals(members, new InitialCluster(bootstrap.membership().members()).format());
     }
 
-    private Refused assertRefused(Reason reason) throws InterruptedException {
-        Refused refused = assertInstanceOf(Refused.class, join(service.url()));
+    private DiscoveryRefusal assertRefused(Reason reason) throws Exception {
+        DiscoveryRefusal refused = refusal(join(service.url()));
         assertEquals(reason, refused.reason(), refused.line());
         return refused;
     }
 
-    private String creation() {
-        return "PUT /" + TOKEN + "/" + self + "?prevExist=false";
+    private static DiscoveryRefusal refusal(StartStep.Outcome outcome) {
+        return assertInstanceOf(StartStep.Refuse.class, outcome).discovery().orElseThrow();
     }
 
-    private String registration() {
-        return "GET /" + TOKEN + "/" + self + "?quorum=false&recursive=false&sorted=false";
+    private static String publication() {
+        return "GET /" + TOKEN + "/_cluster?quorum=true";
+    }
+
+    private String creation() {
+        return "PUT /" + TOKEN + "/" + self + "?prevExist=false";
     }
 
     private String arrival(long index) {

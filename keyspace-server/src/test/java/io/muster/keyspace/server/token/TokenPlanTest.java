@@ -203,7 +203,7 @@ class TokenPlanTest {
     private static PeerProbe responding(long clusterId, MemberInfo member, List<MemberInfo> members) {
         return new PeerProbe.Responding(
                 member.peerUrls().getFirst(),
-                new RunningCluster(clusterId, members, List.of(), 5, member.id(), member.id(), ClusterMode.UNSET));
+                new RunningCluster(clusterId, members, List.of(), 5, member.id(), member.id(), ClusterMode.UNSET, 0));
     }
 
     private static boolean objects(TokenPlan plan, PeerProbe probe) {

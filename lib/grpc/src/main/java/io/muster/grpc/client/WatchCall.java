@@ -5,6 +5,7 @@ import io.muster.grpc.GrpcReply;
 import io.muster.grpc.client.V3Channel.Reply;
 import io.muster.grpc.v3.WatchResponse;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// A watch at an etcd. One thread reads it; any may close it.
@@ -21,7 +22,16 @@ public final class WatchCall implements AutoCloseable {
 
     /// Waits for the next answer. After a refusal there is none; a new watch may go on from where this one ended.
     public GrpcReply<WatchResponse> next() throws InterruptedException {
-        return switch (call.next(FOREVER).orElseThrow()) {
+        return next(FOREVER).orElseThrow();
+    }
+
+    /// Like [#next()], but empty if nothing arrives within the limit.
+    public Optional<GrpcReply<WatchResponse>> next(Duration limit) throws InterruptedException {
+        return call.next(limit).map(this::read);
+    }
+
+    private GrpcReply<WatchResponse> read(Reply reply) {
+        return switch (reply) {
             case Reply.Response(var message) -> GrpcReply.of((WatchResponse) message);
             case Reply.Status end
             when end.code().equals("OK") -> GrpcReply.refuse(Code.UNAVAILABLE, "the etcd ended the watch");

@@ -1,0 +1,113 @@
+package io.muster.keyspace.server;
+
+import io.muster.common.os.Reason;
+import io.muster.host.process.StartFailure;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.proxy.ClusterFile;
+import io.muster.keyspace.server.start.AgreementState;
+import io.muster.keyspace.server.start.LocalData;
+import io.muster.storage.AgreementFile;
+import io.muster.storage.DataDir;
+import io.muster.storage.Directories;
+import io.muster.storage.DirectoryChecksums;
+import io.muster.storage.History;
+import io.muster.storage.MemberDir;
+import io.muster.storage.MemberIdentity;
+import io.muster.storage.PendingAddresses;
+import io.muster.storage.RegistrationFile;
+import io.muster.storage.RemovalMark;
+import io.muster.storage.StoppedDir;
+import io.muster.storage.UnusableDataDir;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.LoggerFactory;
+
+/// The files that the start sequence reads and writes. Every method may throw [UnusableDataDir].
+record StartFiles(ServerConfig config) {
+
+    LocalData read() throws StartFailure {
+        Path dataDir = config.dataDir();
+        PendingAddresses pending = PendingAddresses.read(dataDir);
+        Optional<MemberIdentity> identity = DataDir.inspect(dataDir);
+        boolean removed = RemovalMark.isSet(dataDir);
+        if (identity.isPresent()) {
+            var member = new LocalData.StoredMember(
+                    pending.applyTo(identity.get()),
+                    pending.of(identity.get().memberId()).isPresent(),
+                    DirectoryChecksums.isUnused(dataDir),
+                    ForcedStartMark.isSet(dataDir));
+            return new LocalData(Optional.of(member), removed, Set.of(), Optional.empty(), false, List.of(), 0);
+        }
+        return new LocalData(
+                Optional.empty(),
+                removed,
+                new RegistrationFile(dataDir).ids(),
+                agreement(),
+                ClusterFile.isProxy(dataDir),
+                proxiedUrls(),
+                ClusterFile.clusterId(dataDir));
+    }
+
+    History history() {
+        return DataDir.inspectHistory(config.dataDir()).orElse(History.INHERITED);
+    }
+
+    /// Why a new member could not start here.
+    Optional<String> objection() {
+        Path wal = config.data().walDir();
+        try {
+            DataDir.check(config.dataDir(), wal);
+            Path log = wal == null ? MemberDir.in(config.dataDir()).resolve("wal") : wal;
+            return DataDir.holdsLog(log) || DataDir.holdsLog(log.resolve("muster"))
+                    ? Optional.of("cannot join: " + log + " holds a log, but " + config.dataDir()
+                            + " has no member; mount its disk, or move the log away")
+                    : Optional.empty();
+        } catch (UnusableDataDir e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// Moves the data of a removed member to `removed`, in place of an earlier one's, which would fill the
+    /// volume.
+    void setAside() throws StartFailure {
+        try {
+            for (Path retired :
+                    StoppedDir.retire(config.dataDir(), config.data().walDir(), Instant.now())) {
+                Path kept = retired.resolveSibling("removed");
+                Directories.delete(kept);
+                Files.move(retired, kept);
+                LoggerFactory.getLogger(ClusterStart.class)
+                        .warn(
+                                "this {}'s member was removed from the cluster; its data is now in {}",
+                                config.pod().isPresent() ? "pod" : "server",
+                                kept);
+            }
+        } catch (IOException | UnusableDataDir e) {
+            throw new StartFailure("cannot set the removed member's data aside: " + Reason.of(e), e);
+        }
+    }
+
+    private Optional<AgreementState> agreement() throws StartFailure {
+        var file = new AgreementFile(config.dataDir());
+        Optional<String> text = config.tls().secret().isPresent() ? file.read() : Optional.empty();
+        try {
+            return text.isPresent() ? Optional.of(AgreementState.parse(text.get())) : Optional.empty();
+        } catch (IOException e) {
+            throw new StartFailure("cannot read " + Reason.of(file.path(), e) + "; " + file.reset(), e);
+        }
+    }
+
+    private List<String> proxiedUrls() {
+        try {
+            return ClusterFile.peek(config.dataDir());
+        } catch (IOException _) {
+            // A proxy that needs the file reports this when it starts.
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.muster.keyspace.server.bootstrap;
+
+/// The result of one request to a discovery token of either protocol.
+public sealed interface TokenReply {
+
+    record Listed(RegisteredPeers roster) implements TokenReply {}
+
+    /// The service shows the new registration.
+    record Registered() implements TokenReply {}
+
+    /// A registration with that ID exists already.
+    record Exists() implements TokenReply {}
+
+    /// A watch has ended with something other than a new registration, so the token must be listed again.
+    record Outdated() implements TokenReply {}
+
+    /// A repetition would have the same result.
+    record Refused(DiscoveryRefusal refusal) implements TokenReply {}
+
+    /// No response, or a server error. A registration may have been made nevertheless.
+    ///
+    /// @param silent whether the service received the first request of a listing, and did not respond in time
+    record Unavailable(String reason, boolean silent) implements TokenReply {}
+}

@@ -1,0 +1,62 @@
+package io.muster.keyspace.server.pod;
+
+import io.muster.common.os.Reason;
+import io.muster.host.process.StartFailure;
+import io.muster.keyspace.server.config.PodSettings;
+import io.muster.keyspace.server.start.PodReply;
+import io.muster.storage.MemberIdentity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// The requests of a starting pod to the Kubernetes API. Each blocks, and is one attempt.
+public final class PodVolume implements AutoCloseable {
+    private final PodSettings pod;
+    private final KubernetesApi api;
+    private final BootstrapRecord record;
+
+    public PodVolume(PodSettings pod, Path dataDir) throws StartFailure {
+        this.pod = pod;
+        try {
+            this.api = new KubernetesApi(pod);
+        } catch (IOException e) {
+            throw new StartFailure(Reason.of(e), e);
+        }
+        this.record = new BootstrapRecord(api, pod, dataDir);
+    }
+
+    public PodReply replicas() throws InterruptedException {
+        try {
+            return new PodReply.Replicas(api.replicas());
+        } catch (IOException e) {
+            return unavailable(e);
+        }
+    }
+
+    public PodReply claim(int replicas) throws InterruptedException {
+        try {
+            return record.claim(replicas);
+        } catch (IOException e) {
+            return unavailable(e);
+        }
+    }
+
+    public PodReply admit(MemberIdentity identity, boolean restored) throws InterruptedException {
+        try {
+            Optional<String> obstacle = restored ? record.adopt(identity) : record.admit(identity.clusterId());
+            return obstacle.isPresent() ? new PodReply.Denied(obstacle.get()) : new PodReply.Admitted();
+        } catch (IOException e) {
+            return unavailable(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        api.close();
+    }
+
+    private PodReply unavailable(IOException failure) {
+        return new PodReply.Unavailable(
+                "cannot use the Kubernetes API at " + pod.api() + ", or the volume: " + Reason.of(failure));
+    }
+}

@@ -1,0 +1,230 @@
+package io.muster.keyspace.server.start;
+
+import io.muster.host.process.StartFailure;
+import io.muster.keyspace.membership.ClusterMode;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.member.cluster.JoinProtocol.Admitted;
+import io.muster.member.cluster.JoinProtocol.Applicant;
+import io.muster.member.cluster.JoinProtocol.Candidate;
+import io.muster.member.cluster.JoinProtocol.JoinPlan;
+import io.muster.member.cluster.Membership;
+import io.muster.member.cluster.PeerProbe;
+import io.muster.member.cluster.RunningCluster;
+import io.muster.member.membership.VersionGuard;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/// One attempt to have this server added to a running cluster.
+final class AdmissionSteps {
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration PROXY_PAUSE = Duration.ofSeconds(2);
+
+    private AdmissionSteps() {}
+
+    static Applicant applicant(StartSettings settings, long initialId, int initialSize) {
+        return new Applicant(
+                new Candidate(settings.name(), settings.peerUrls()),
+                settings.join().replaceAfter().toMillis(),
+                initialId,
+                initialSize);
+    }
+
+    /// Joins, waits or refuses.
+    ///
+    /// @param clientUrls may include this server's own
+    /// @param grows whether this server may raise the target size
+    /// @param withoutPlace gives the step if the cluster needs no member, for its reason
+    static StartStep attempt(
+            StartInput in,
+            List<String> clientUrls,
+            Applicant self,
+            boolean grows,
+            Function<String, StartStep> withoutPlace) {
+        AgreementSteps.leave(in);
+        List<String> endpoints = clientUrls.stream()
+                .filter(url -> !in.settings().clientUrls().contains(url))
+                .toList();
+        Optional<StartStep> unable = inability(in, endpoints);
+        if (unable.isPresent()) {
+            return unable.get();
+        }
+        Map<String, JoinPlan> plans = new LinkedHashMap<>();
+        List<JoinReply.Declined> failures = new ArrayList<>();
+        for (String endpoint : endpoints) {
+            JoinReply reply = in.need(new StartQuery.PlanJoin(endpoint, self, grows));
+            if (reply instanceof JoinReply.Planned(JoinPlan plan)) {
+                plans.put(endpoint, plan);
+            } else if (reply instanceof JoinReply.Declined declined) {
+                failures.add(declined);
+            }
+        }
+        Optional<JoinReply.Declined> conflict = first(failures, JoinReply.Kind.CONFLICT);
+        if (conflict.isPresent()) {
+            // A retry would replace the running member during its next reboot.
+            return refuseIfLasting(
+                    in, WaitCause.Kind.JOIN_CONFLICT.cause(), conflict.get().line(), StartStep.Refuse.FINAL);
+        }
+        // Only the leader knows of absent members, so one plan outweighs the other responses.
+        if (plans.isEmpty()) {
+            return withoutPlan(in, failures, withoutPlace);
+        }
+        Map.Entry<String, JoinPlan> first = plans.entrySet().iterator().next();
+        if (!plans.values().stream().allMatch(first.getValue()::hasHistoryOf)) {
+            return refuseIfLasting(
+                    in,
+                    WaitCause.Kind.DIFFERENT_HISTORIES.cause(),
+                    plans.keySet()
+                            + " belong to different clusters or histories; stop the members whose data you do not need, or name only the others in --join",
+                    StartFailure.REFUSED);
+        }
+        return carryOut(in, new StartEffect.CommitJoin(first.getKey(), self, grows, first.getValue()));
+    }
+
+    /// The wait for a place.
+    static StartStep awaitPlace(StartInput in, String reason) {
+        return new StartStep.Wait(WaitCause.Kind.NO_PLACE.cause(), "not joining: " + reason, pause(in));
+    }
+
+    static StartStep refusal(String reason) {
+        return new StartStep.Refuse("cannot join: " + reason);
+    }
+
+    // Nothing may be removed for a member that then fails to start.
+    private static Optional<StartStep> inability(StartInput in, List<String> endpoints) {
+        StartSettings settings = in.settings();
+        if (endpoints.isEmpty()) {
+            String flag = settings.join() instanceof StartSettings.Joining.Urls urls
+                    ? String.join(",", urls.endpoints())
+                    : "auto";
+            return Optional.of(
+                    refusal("--join=" + flag + " leads to no usable client URL of another member; name one"));
+        }
+        if (settings.forceNewCluster()) {
+            return Optional.of(refusal("--force-new-cluster contradicts --join; remove one of them"));
+        }
+        if (!settings.namesPeers()) {
+            return Optional.of(refusal("the other members need this one's address; set --initial-advertise-peer-urls"));
+        }
+        return in.need(new StartQuery.CheckDataDir()).map(StartStep.Refuse::new);
+    }
+
+    private static StartStep withoutPlan(
+            StartInput in, List<JoinReply.Declined> failures, Function<String, StartStep> withoutPlace) {
+        Optional<JoinReply.Declined> full = first(failures, JoinReply.Kind.NO_PLACE);
+        if (full.isPresent()) {
+            return withoutPlace.apply(full.get().reason());
+        }
+        Optional<JoinReply.Declined> rejection = first(failures, JoinReply.Kind.REJECTED);
+        if (rejection.isPresent()) {
+            return refuseIfLasting(
+                    in, WaitCause.Kind.JOIN_REJECTED.cause(), rejection.get().line(), StartFailure.REFUSED);
+        }
+        String reasons = failures.stream().map(JoinReply.Declined::line).collect(Collectors.joining(". "));
+        if (in.settings().secret().isPresent()
+                && first(failures, JoinReply.Kind.CERTIFICATE_REJECTED).isPresent()) {
+            reasons +=
+                    ". The cluster does not accept the first secret in --cluster-secret-file; copy a member's file, and compare the clocks";
+        }
+        return waitFor(in, WaitCause.Kind.MEMBERS_UNAVAILABLE.cause(), reasons);
+    }
+
+    private static StartStep carryOut(StartInput in, StartEffect.CommitJoin commit) {
+        StartSettings settings = in.settings();
+        JoinPlan plan = commit.plan();
+        List<PeerProbe> probes =
+                in.probe(StartInput.peerUrls(plan.members()).distinct().toList());
+        List<RunningCluster> running = Sighting.running(probes, Set.of(plan.clusterId()));
+        if (running.isEmpty()) {
+            return refuseIfLasting(
+                    in,
+                    WaitCause.Kind.PEER_PORTS_CLOSED.cause(),
+                    "no member responds on its peer URL "
+                            + probes.stream().map(PeerProbe::describe).toList() + "; check the network and "
+                            + settings.peerTlsSettings(),
+                    StartFailure.REFUSED);
+        }
+        Optional<String> objection = VersionGuard.objection(running.getFirst().version(), settings.maxClusterVersion());
+        if (objection.isPresent()) {
+            return refusal(objection.get());
+        }
+        for (MemberInfo old : plan.members()) {
+            Optional<StartStep> obstacle =
+                    old.id() == plan.replaces() ? namesake(in, plan, old, probes) : Optional.empty();
+            if (obstacle.isPresent()) {
+                return obstacle.get();
+            }
+        }
+        JoinReply reply = in.need(commit);
+        if (!(reply instanceof JoinReply.Added(Admitted admitted))) {
+            return waitFor(in, WaitCause.Kind.MEMBERS_UNAVAILABLE.cause(), ((JoinReply.Declined) reply).line());
+        }
+        in.report(
+                StartStep.Level.INFO,
+                "added to cluster " + Long.toHexString(plan.clusterId()) + " as member "
+                        + Long.toHexString(admitted.id())
+                        + (plan.replaces() == 0 ? "" : ", replacing " + Long.toHexString(plan.replaces())));
+        // During an upgrade, only some members know the mode.
+        ClusterMode mode = running.stream().map(RunningCluster::mode).reduce(ClusterMode.UNSET, ClusterMode::merge);
+        return new StartStep.Join(
+                new Membership(
+                        plan.clusterId(),
+                        settings.member(admitted.id()),
+                        admitted.members(),
+                        running.getFirst().founders()),
+                Optional.of(mode));
+    }
+
+    /// Empty once the member with this server's name or peer URL has been unreachable for the grace period.
+    private static Optional<StartStep> namesake(StartInput in, JoinPlan plan, MemberInfo old, List<PeerProbe> probes) {
+        String member = "member " + old.hexId() + " at " + String.join(",", old.peerUrls());
+        if (probes.stream()
+                .anyMatch(probe -> old.peerUrls().contains(probe.url()) && mayRun(in.settings(), probe, plan))) {
+            return Optional.of(refuseIfLasting(
+                    in,
+                    WaitCause.Kind.NAMESAKE_RUNNING.about(old.id()),
+                    member + " accepts connections, and has this name or peer URL; stop or remove it, or choose others",
+                    StartStep.Refuse.FINAL));
+        }
+        WaitCause cause = WaitCause.Kind.NAMESAKE_UNREACHABLE.about(old.id());
+        return in.seen().hasLasted(cause, StartInput.GRACE)
+                ? Optional.empty()
+                : Optional.of(waitFor(
+                        in,
+                        cause,
+                        member + " has this name or peer URL, and will be replaced if it stays unreachable for "
+                                + StartInput.GRACE.toSeconds() + " s"));
+    }
+
+    // A paused member accepts connections. So does a relay in front of this server's own peer URL.
+    private static boolean mayRun(StartSettings settings, PeerProbe probe, JoinPlan plan) {
+        return probe.expecting(plan.clusterId(), plan.replaces()).mayRun()
+                && (probe instanceof PeerProbe.Responding
+                        || !settings.peerUrls().contains(probe.url()));
+    }
+
+    private static Optional<JoinReply.Declined> first(List<JoinReply.Declined> failures, JoinReply.Kind kind) {
+        return failures.stream().filter(failure -> failure.kind() == kind).findFirst();
+    }
+
+    // The cluster may not have noticed yet that a member is gone.
+    private static StartStep refuseIfLasting(StartInput in, WaitCause cause, String reason, int exitCode) {
+        return in.seen().hasLasted(cause, StartInput.GRACE)
+                ? new StartStep.Refuse(exitCode, "cannot join: " + reason)
+                : waitFor(in, cause, reason);
+    }
+
+    private static StartStep waitFor(StartInput in, WaitCause cause, String reason) {
+        return new StartStep.Wait(cause, "waiting to join: " + reason, pause(in));
+    }
+
+    private static Duration pause(StartInput in) {
+        return in.seen().isProxy() ? PROXY_PAUSE : PAUSE;
+    }
+}

@@ -1,0 +1,140 @@
+package io.muster.keyspace.server.start;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// All that a start has learned from outside its data directory. It is immutable.
+///
+/// A round begins with a look at the data directory, and ends with a wait. Within a round, each request is
+/// made once, and time stands still. Of earlier rounds, the latest result of each type is kept.
+public final class ClusterObservation {
+    private static final int REPORTS_MAX = 256;
+
+    private record Result(Object value, long nanos) {}
+
+    /// @param count the consecutive waits with this cause
+    private record Waiting(WaitCause cause, long sinceNanos, int count) {}
+
+    private record Past(
+            Map<Class<?>, Result> results,
+            Optional<Waiting> waiting,
+            Map<WaitCause.Kind, Integer> waits,
+            List<StartStep.Report> reports,
+            boolean proxy) {}
+
+    private final long nanos;
+    private final long random;
+    private final Map<StartRequest<?>, Result> results;
+    private final Past past;
+
+    private ClusterObservation(long nanos, long random, Map<StartRequest<?>, Result> results, Past past) {
+        this.nanos = nanos;
+        this.random = random;
+        this.results = results;
+        this.past = past;
+    }
+
+    /// Before the first round.
+    static ClusterObservation nothing() {
+        return new ClusterObservation(0, 0, Map.of(), new Past(Map.of(), Optional.empty(), Map.of(), List.of(), false));
+    }
+
+    ClusterObservation inNewRound(long nowNanos, long newRandom) {
+        Map<Class<?>, Result> latest = new HashMap<>(past.results());
+        results.values().forEach(result -> latest.put(result.value().getClass(), result));
+        return new ClusterObservation(
+                nowNanos,
+                newRandom,
+                Map.of(),
+                new Past(latest, past.waiting(), past.waits(), past.reports(), past.proxy()));
+    }
+
+    <A> ClusterObservation with(StartRequest<A> request, A result, long nowNanos) {
+        Map<StartRequest<?>, Result> more = new LinkedHashMap<>(results);
+        more.put(request, new Result(result, nowNanos));
+        return new ClusterObservation(nanos, random, more, past);
+    }
+
+    ClusterObservation after(StartStep.Report report) {
+        List<StartStep.Report> reports = new ArrayList<>(past.reports());
+        reports.add(report);
+        return with(new Past(past.results(), past.waiting(), past.waits(), reports, past.proxy()));
+    }
+
+    ClusterObservation after(StartStep.Wait wait, long nowNanos) {
+        Waiting waiting = waitingFor(wait.cause())
+                .map(same -> new Waiting(same.cause(), same.sinceNanos(), same.count() + 1))
+                .orElseGet(() -> new Waiting(wait.cause(), nowNanos, 1));
+        Map<WaitCause.Kind, Integer> waits = new HashMap<>(past.waits());
+        waits.merge(wait.cause().kind(), 1, Integer::sum);
+        // Only between rounds, so that a round never repeats a report.
+        List<StartStep.Report> reports = past.reports().size() > REPORTS_MAX ? List.of() : past.reports();
+        return with(new Past(past.results(), Optional.of(waiting), waits, reports, past.proxy()));
+    }
+
+    ClusterObservation asProxy() {
+        return with(new Past(past.results(), past.waiting(), past.waits(), past.reports(), true));
+    }
+
+    private ClusterObservation with(Past changed) {
+        return new ClusterObservation(nanos, random, results, changed);
+    }
+
+    /// The result of a request in this round.
+    @SuppressWarnings("unchecked") // Only `with` adds results, and it matches the types.
+    <A> Optional<A> result(StartRequest<A> request) {
+        Result result = results.get(request);
+        return result == null ? Optional.empty() : Optional.of((A) result.value());
+    }
+
+    /// The latest result of this type from an earlier round.
+    <A> Optional<A> earlier(Class<A> type) {
+        return Optional.ofNullable(past.results().get(type)).map(result -> type.cast(result.value()));
+    }
+
+    /// Whether that result is younger than the limit.
+    boolean isRecent(Class<?> type, Duration limit) {
+        Result result = past.results().get(type);
+        return result != null && nanos - result.nanos() < limit.toNanos();
+    }
+
+    /// Whether all waits of at least this period have had this cause.
+    boolean hasLasted(WaitCause cause, Duration period) {
+        return waitingFor(cause)
+                .filter(same -> nanos - same.sinceNanos() >= period.toNanos())
+                .isPresent();
+    }
+
+    /// The number of consecutive waits with this cause.
+    int repetitions(WaitCause cause) {
+        return waitingFor(cause).map(Waiting::count).orElse(0);
+    }
+
+    /// The number of waits of this kind in the whole start.
+    int waits(WaitCause.Kind kind) {
+        return past.waits().getOrDefault(kind, 0);
+    }
+
+    boolean hasReported(StartStep.Report report) {
+        return past.reports().contains(report);
+    }
+
+    /// Whether this server already serves as a proxy or standby.
+    boolean isProxy() {
+        return past.proxy();
+    }
+
+    /// A random number for this round.
+    long random() {
+        return random;
+    }
+
+    private Optional<Waiting> waitingFor(WaitCause cause) {
+        return past.waiting().filter(waiting -> waiting.cause().equals(cause));
+    }
+}

@@ -1,0 +1,41 @@
+package io.muster.keyspace.server.start;
+
+import io.muster.member.cluster.JoinProtocol;
+
+/// The response of one member to a request of `--join`.
+public sealed interface JoinReply {
+
+    record Planned(JoinProtocol.JoinPlan plan) implements JoinReply {}
+
+    record Added(JoinProtocol.Admitted admitted) implements JoinReply {}
+
+    record Declined(String endpoint, Kind kind, String reason) implements JoinReply {
+        /// The meaning of an HTTP status of [JoinProtocol].
+        public static Declined ofStatus(String endpoint, int status, String reason) {
+            Kind kind =
+                    switch (status) {
+                        case 409 -> Kind.CONFLICT;
+                        case JoinProtocol.NO_PLACE -> Kind.NO_PLACE;
+                        default -> status >= 500 || status == 429 ? Kind.TEMPORARY : Kind.REJECTED;
+                    };
+            return new Declined(endpoint, kind, reason);
+        }
+
+        String line() {
+            return endpoint + ": " + reason;
+        }
+    }
+
+    enum Kind {
+        /// Waiting may help.
+        TEMPORARY,
+        /// The member does not accept this server's certificate.
+        CERTIFICATE_REJECTED,
+        /// A member stands in the way, whatever other members respond.
+        CONFLICT,
+        /// The cluster needs no further member now.
+        NO_PLACE,
+        /// Only other settings help.
+        REJECTED
+    }
+}

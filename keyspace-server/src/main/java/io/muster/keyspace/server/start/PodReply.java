@@ -1,0 +1,21 @@
+package io.muster.keyspace.server.start;
+
+import io.muster.member.cluster.InitialCluster;
+
+/// What the Kubernetes API shows or grants to a pod.
+public sealed interface PodReply {
+
+    record Replicas(int count) implements PodReply {}
+
+    /// The ConfigMap names the cluster on this pod's volume.
+    record Admitted() implements PodReply {}
+
+    /// The ConfigMap names this new cluster, whose only member is this pod.
+    record Claimed(InitialCluster cluster) implements PodReply {}
+
+    /// The ConfigMap does not allow it yet.
+    record Denied(String reason) implements PodReply {}
+
+    /// The API or the volume cannot be used.
+    record Unavailable(String reason) implements PodReply {}
+}

@@ -1,0 +1,110 @@
+package io.muster.keyspace.server.start;
+
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.bootstrap.TokenReply;
+import io.muster.keyspace.server.v04.MachineDiscovery;
+import io.muster.keyspace.server.v04.MachineJoin;
+import io.muster.member.cluster.JoinProtocol;
+import io.muster.storage.MemberIdentity;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// A request that changes the disk or another machine. The process may end after any of them. One without a
+/// result of its own completes with itself.
+public sealed interface StartEffect<A> extends StartRequest<A> {
+
+    record Callers(List<String> urls) {}
+
+    record RecordId(String id) implements StartEffect<RecordId> {
+        @Override
+        public CompletableFuture<RecordId> sendTo(StartHost host) {
+            return host.recordRegistration(id).thenApply(_ -> this);
+        }
+    }
+
+    record ForgetId(String id) implements StartEffect<ForgetId> {
+        @Override
+        public CompletableFuture<ForgetId> sendTo(StartHost host) {
+            return host.forgetRegistration(id).thenApply(_ -> this);
+        }
+    }
+
+    record Register(MemberInfo self) implements StartEffect<TokenReply> {
+        @Override
+        public CompletableFuture<TokenReply> sendTo(StartHost host) {
+            return host.register(self);
+        }
+    }
+
+    /// Binds this server, offers it as a replacement, joins a ballot, or abandons the list.
+    record SaveAgreement(AgreementState state) implements StartEffect<SaveAgreement> {
+        @Override
+        public CompletableFuture<SaveAgreement> sendTo(StartHost host) {
+            return host.saveAgreement(state).thenApply(_ -> this);
+        }
+    }
+
+    record Announce(AgreementReply.Waiting self) implements StartEffect<Callers> {
+        @Override
+        public CompletableFuture<Callers> sendTo(StartHost host) {
+            return host.announce(self).thenApply(Callers::new);
+        }
+    }
+
+    record Withdraw() implements StartEffect<Withdraw> {
+        @Override
+        public CompletableFuture<Withdraw> sendTo(StartHost host) {
+            return host.withdraw().thenApply(_ -> this);
+        }
+    }
+
+    record CommitJoin(String endpoint, JoinProtocol.Applicant self, boolean grows, JoinProtocol.JoinPlan plan)
+            implements StartEffect<JoinReply> {
+        @Override
+        public CompletableFuture<JoinReply> sendTo(StartHost host) {
+            return host.commitJoin(endpoint, self, grows, plan);
+        }
+    }
+
+    record MarkRemoved() implements StartEffect<MarkRemoved> {
+        @Override
+        public CompletableFuture<MarkRemoved> sendTo(StartHost host) {
+            return host.markRemoved().thenApply(_ -> this);
+        }
+    }
+
+    record SetDataAside() implements StartEffect<SetDataAside> {
+        @Override
+        public CompletableFuture<SetDataAside> sendTo(StartHost host) {
+            return host.setDataAside().thenApply(_ -> this);
+        }
+    }
+
+    record AdmitVolume(MemberIdentity identity, boolean restored) implements StartEffect<PodReply> {
+        @Override
+        public CompletableFuture<PodReply> sendTo(StartHost host) {
+            return host.kubernetes().admit(identity, restored);
+        }
+    }
+
+    record ClaimBootstrap(int replicas) implements StartEffect<PodReply> {
+        @Override
+        public CompletableFuture<PodReply> sendTo(StartHost host) {
+            return host.kubernetes().claim(replicas);
+        }
+    }
+
+    record RegisterV04(String url) implements StartEffect<MachineDiscovery.Finding> {
+        @Override
+        public CompletableFuture<MachineDiscovery.Finding> sendTo(StartHost host) {
+            return host.v04().register(url);
+        }
+    }
+
+    record JoinV04(List<String> peerUrls) implements StartEffect<MachineJoin.Result> {
+        @Override
+        public CompletableFuture<MachineJoin.Result> sendTo(StartHost host) {
+            return host.v04().join(peerUrls);
+        }
+    }
+}

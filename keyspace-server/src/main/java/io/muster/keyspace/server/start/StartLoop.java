@@ -1,0 +1,131 @@
+package io.muster.keyspace.server.start;
+
+import io.muster.host.loop.Scheduler;
+import io.muster.host.process.StartFailure;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/// The one loop of a start: it observes, lets [StartSequence] decide, acts, reports why it waits, and waits.
+public final class StartLoop {
+    private static final long REPORT_INTERVAL_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private final StartSettings settings;
+    private final StartHost host;
+    private final Scheduler scheduler;
+    private final Executor executor;
+
+    private ClusterObservation seen = ClusterObservation.nothing();
+    private CompletableFuture<StartStep.Outcome> outcome = new CompletableFuture<>();
+    private String reported = "";
+    private long reportedNanos;
+
+    /// @param executor runs the loop's tasks one after the other, and never within the call; the loop ends
+    ///     if it drops one
+    public StartLoop(StartSettings settings, StartHost host, Scheduler scheduler, Executor executor) {
+        this.settings = settings;
+        this.host = host;
+        this.scheduler = scheduler;
+        this.executor = executor;
+    }
+
+    /// Runs until the server's role is known. After a proxy or standby has started, call it again to wait
+    /// for a place.
+    public CompletableFuture<StartStep.Outcome> run() {
+        outcome = new CompletableFuture<>();
+        execute(this::beginRound);
+        return outcome;
+    }
+
+    private void beginRound() {
+        seen = seen.inNewRound(scheduler.nanoTime(), scheduler.random());
+        await(host.readData(), this::decide);
+    }
+
+    private void decide(LocalData data) {
+        StartStep step = StartSequence.next(settings, data, seen);
+        switch (step) {
+            case StartRequest<?> request -> send(request, data);
+            case StartStep.Report report -> {
+                host.log(report.level(), report.line());
+                seen = seen.after(report);
+                execute(() -> decide(data));
+            }
+            case StartStep.Again _ -> execute(this::beginRound);
+            case StartStep.Wait _, StartStep.Outcome _ -> endRound(step);
+        }
+    }
+
+    private <A> void send(StartRequest<A> request, LocalData data) {
+        await(request.sendTo(host), result -> {
+            seen = seen.with(request, result, scheduler.nanoTime());
+            decide(data);
+        });
+    }
+
+    private void endRound(StartStep step) {
+        if (step instanceof StartStep.Wait wait) {
+            report(wait);
+            seen = seen.after(wait, scheduler.nanoTime());
+            scheduler.after(wait.pause().toNanos(), () -> execute(this::beginRound));
+            return;
+        }
+        if (step instanceof StartStep.Proxy || step instanceof StartStep.Standby) {
+            seen = seen.asProxy();
+        }
+        outcome.complete((StartStep.Outcome) step);
+    }
+
+    private void report(StartStep.Wait wait) {
+        // Names and reasons come from other machines.
+        String reason = wait.reason().replaceAll("\\p{Cc}", " ");
+        WaitCause.Volume volume = wait.cause().kind().volume();
+        boolean changed = !reason.equals(reported);
+        boolean due =
+                switch (volume) {
+                    case DISCOVERY -> true;
+                    case ONCE -> changed;
+                    case RISING, WARNING -> changed || scheduler.nanoTime() - reportedNanos >= REPORT_INTERVAL_NANOS;
+                };
+        if (!due || reason.isEmpty()) {
+            return;
+        }
+        reported = reason;
+        reportedNanos = scheduler.nanoTime();
+        switch (volume) {
+            case DISCOVERY -> host.log(StartStep.Level.DISCOVERY, reason);
+            case ONCE -> host.log(StartStep.Level.INFO, reason);
+            case RISING, WARNING -> {
+                boolean warns = volume == WaitCause.Volume.WARNING || !changed;
+                host.log(warns ? StartStep.Level.WARNING : StartStep.Level.INFO, reason);
+                host.progress(reason);
+            }
+        }
+    }
+
+    private <A> void await(CompletableFuture<A> result, Consumer<A> next) {
+        var _ = result.whenComplete((value, thrown) -> execute(() -> {
+            Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+            if (cause == null) {
+                next.accept(value);
+            } else if (cause instanceof StartFailure failure) {
+                var refusal = new StartStep.Refuse(failure.exitCode(), String.valueOf(failure.getMessage()));
+                endRound(seen.isProxy() ? ProxySteps.stay(refusal) : refusal);
+            } else {
+                outcome.completeExceptionally(cause);
+            }
+        }));
+    }
+
+    private void execute(Runnable task) {
+        executor.execute(() -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                outcome.completeExceptionally(e);
+            }
+        });
+    }
+}

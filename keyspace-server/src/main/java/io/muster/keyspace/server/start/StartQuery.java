@@ -1,0 +1,98 @@
+package io.muster.keyspace.server.start;
+
+import io.muster.keyspace.server.bootstrap.RegisteredPeers;
+import io.muster.keyspace.server.bootstrap.TokenReply;
+import io.muster.member.cluster.JoinProtocol;
+import io.muster.member.cluster.PeerProbe;
+import io.muster.member.cluster.RunningCluster;
+import io.muster.storage.History;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// A request that changes nothing.
+public sealed interface StartQuery<A> extends StartRequest<A> {
+
+    record Probes(List<PeerProbe> results) {}
+
+    record Replies(Map<String, AgreementReply> byUrl) {}
+
+    record ListToken() implements StartQuery<TokenReply> {
+        @Override
+        public CompletableFuture<TokenReply> sendTo(StartHost host) {
+            return host.listToken();
+        }
+    }
+
+    record WatchToken(RegisteredPeers known, Optional<Duration> limit) implements StartQuery<TokenReply> {
+        @Override
+        public CompletableFuture<TokenReply> sendTo(StartHost host) {
+            return host.watchToken(known, limit);
+        }
+    }
+
+    record ReadPublication() implements StartQuery<PublicationReply> {
+        @Override
+        public CompletableFuture<PublicationReply> sendTo(StartHost host) {
+            return host.readPublication();
+        }
+    }
+
+    record LookUpDns() implements StartQuery<DnsReply> {
+        @Override
+        public CompletableFuture<DnsReply> sendTo(StartHost host) {
+            return host.lookUpDns();
+        }
+    }
+
+    record ProbePeers(List<String> urls) implements StartQuery<Probes> {
+        @Override
+        public CompletableFuture<Probes> sendTo(StartHost host) {
+            return host.probe(urls).thenApply(Probes::new);
+        }
+    }
+
+    record AskAnyPeer(List<String> urls, boolean thorough) implements StartQuery<Optional<RunningCluster>> {
+        @Override
+        public CompletableFuture<Optional<RunningCluster>> sendTo(StartHost host) {
+            return host.askAny(urls, thorough);
+        }
+    }
+
+    record AskWaitingPeers(List<String> urls) implements StartQuery<Replies> {
+        @Override
+        public CompletableFuture<Replies> sendTo(StartHost host) {
+            return host.askWaiting(urls).thenApply(Replies::new);
+        }
+    }
+
+    record PlanJoin(String endpoint, JoinProtocol.Applicant self, boolean grows) implements StartQuery<JoinReply> {
+        @Override
+        public CompletableFuture<JoinReply> sendTo(StartHost host) {
+            return host.planJoin(endpoint, self, grows);
+        }
+    }
+
+    record CheckDataDir() implements StartQuery<Optional<String>> {
+        @Override
+        public CompletableFuture<Optional<String>> sendTo(StartHost host) {
+            return host.checkDataDir();
+        }
+    }
+
+    record ReadHistory() implements StartQuery<History> {
+        @Override
+        public CompletableFuture<History> sendTo(StartHost host) {
+            return host.readHistory();
+        }
+    }
+
+    record CountReplicas() implements StartQuery<PodReply> {
+        @Override
+        public CompletableFuture<PodReply> sendTo(StartHost host) {
+            return host.kubernetes().replicas();
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.muster.keyspace.server.start;
+
+import io.muster.keyspace.server.config.ServerMode;
+
+/// The decision behind every start of a server.
+public final class StartSequence {
+    private StartSequence() {}
+
+    /// The next step. This function is pure.
+    public static StartStep next(StartSettings settings, LocalData data, ClusterObservation seen) {
+        StartStep step;
+        try {
+            step = decide(new StartInput(settings, data, seen));
+        } catch (StartInput.Decided decided) {
+            step = decided.step();
+        }
+        return seen.isProxy() && step instanceof StartStep.Refuse refusal ? ProxySteps.stay(refusal) : step;
+    }
+
+    /// Whether the server is a proxy from the beginning. A data directory keeps its kind, unless `--join`
+    /// converts it.
+    ///
+    /// @param hasProxy whether the data directory belongs to a proxy
+    public static boolean beginsAsProxy(StartSettings settings, boolean hasMember, boolean hasProxy) {
+        boolean converts = !(settings.join() instanceof StartSettings.Joining.None) && !settings.joinsAutomatically();
+        return !hasMember && (settings.mode() == ServerMode.PROXY || (hasProxy && !converts));
+    }
+
+    private static StartStep decide(StartInput in) {
+        StartSettings settings = in.settings();
+        if (in.data().member().isPresent() || (in.data().removed() && !settings.forceNewCluster())) {
+            return ResumeSteps.next(in);
+        }
+        if (in.seen().isProxy()) {
+            return ProxySteps.standBy(in);
+        }
+        if (beginsAsProxy(settings, false, in.data().proxy())) {
+            return ProxySteps.begin(in);
+        }
+        return switch (settings.join()) {
+            case StartSettings.Joining.Pod pod -> PodSteps.next(in, pod.pod());
+            case StartSettings.Joining.Urls urls ->
+                AdmissionSteps.attempt(
+                        in, urls.endpoints(), AdmissionSteps.applicant(settings, 0, 0), true, AdmissionSteps::refusal);
+            case StartSettings.Joining.Auto _, StartSettings.Joining.None _ ->
+                settings.hasToken() ? TokenSteps.next(in) : ListSteps.next(in);
+        };
+    }
+}

@@ -1,0 +1,185 @@
+package io.muster.keyspace.server.start;
+
+import io.muster.keyspace.server.bootstrap.ClusterSource;
+import io.muster.keyspace.server.bootstrap.DiscoveryErrors;
+import io.muster.keyspace.server.bootstrap.DiscoveryRefusal;
+import io.muster.keyspace.server.bootstrap.DiscoveryUrl;
+import io.muster.keyspace.server.bootstrap.RegisteredPeers;
+import io.muster.keyspace.server.bootstrap.TokenErrors;
+import io.muster.keyspace.server.bootstrap.TokenReply;
+import io.muster.keyspace.server.bootstrap.UrlErrors;
+import io.muster.member.cluster.InitialCluster;
+import io.muster.member.token.TokenRebuild;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Reads a token of either discovery protocol, and turns each failure into a wait or a refusal.
+///
+/// Source: `discovery_protocol.md` of etcd 2.3, and what members of etcd 3.6 ask. This differs where etcd
+/// gives up without need: a silent service is only given up if it has never responded.
+final class TokenReader {
+    private static final String STATUS_CHECK = "cluster status check";
+    private static final int BACKOFF_EXPONENT_MAX = 8;
+    // A machine that may be needed for healing must notice soon that the service is back.
+    private static final int HEALING_EXPONENT_MAX = 4;
+    private static final int PUBLICATION_RETRIES = 3;
+    private static final Duration PUBLICATION_LIFETIME = Duration.ofSeconds(10);
+    // A publication wakes no watch.
+    private static final Duration WATCH_LIMIT = Duration.ofSeconds(30);
+    private static final Duration UNKNOWN_PAUSE = Duration.ofSeconds(5);
+
+    private TokenReader() {}
+
+    /// The registrations. A full token is read once, because later changes do not concern its initial
+    /// members.
+    static RegisteredPeers list(StartInput in) {
+        return knownFull(in).orElseGet(() -> roster(in, in.need(new StartQuery.ListToken()), STATUS_CHECK));
+    }
+
+    private static Optional<RegisteredPeers> knownFull(StartInput in) {
+        return in.seen()
+                .earlier(TokenReply.Listed.class)
+                .map(TokenReply.Listed::roster)
+                .filter(roster -> roster.isComplete() && !isBeingRebuilt(roster));
+    }
+
+    /// Waits until the token is full.
+    ///
+    /// @param self this server's registration, for the log
+    static RegisteredPeers awaitFull(StartInput in, RegisteredPeers listed, String self) {
+        Optional<Duration> limit =
+                Optional.of(WATCH_LIMIT).filter(_ -> in.settings().expectsHealing());
+        RegisteredPeers roster = listed;
+        while (true) {
+            for (RegisteredPeers.Entry entry : roster.initial()) {
+                notice(
+                        in,
+                        "found " + (entry.id().equals(self) ? "self " : "peer ") + entry.id() + " in the cluster: "
+                                + entry.value());
+            }
+            int found = roster.initial().size();
+            if (roster.isComplete()) {
+                notice(in, "found " + found + " needed peer(s)");
+                return roster;
+            }
+            notice(in, "found " + found + " peer(s), waiting for " + (roster.size() - found) + " more");
+            RegisteredPeers next =
+                    roster(in, in.need(new StartQuery.WatchToken(roster, limit)), "waiting for other nodes");
+            if (next.equals(roster)) {
+                throw new StartInput.Decided(new StartStep.Again());
+            }
+            roster = next;
+        }
+    }
+
+    /// What the token's cluster has published. It is read anew when the token has become full.
+    static PublicationReply.Read publication(StartInput in, RegisteredPeers roster) {
+        ClusterObservation seen = in.seen();
+        boolean justFull = roster.isComplete() && knownFull(in).isEmpty();
+        Optional<PublicationReply.Read> earlier =
+                seen.earlier(PublicationReply.Read.class).filter(_ -> !justFull);
+        if (earlier.isPresent()
+                && seen.isRecent(PublicationReply.Read.class, PUBLICATION_LIFETIME)
+                && seen.repetitions(WaitCause.Kind.PUBLICATION_UNAVAILABLE.cause()) == 0) {
+            return earlier.get();
+        }
+        PublicationReply reply = in.need(new StartQuery.ReadPublication());
+        if (!(reply instanceof PublicationReply.Unavailable(String reason))) {
+            return (PublicationReply.Read) reply;
+        }
+        WaitCause.Kind kind = WaitCause.Kind.PUBLICATION_UNAVAILABLE;
+        if (earlier.isPresent() && roster.isComplete() && seen.repetitions(kind.cause()) == 0) {
+            return earlier.get();
+        }
+        if (in.settings().expectsHealing() || seen.waits(kind) < PUBLICATION_RETRIES) {
+            throw new StartInput.Decided(backOff(in, kind, STATUS_CHECK, reason));
+        }
+        // A service that was not made for Muster may fail on this key.
+        notice(in, "cannot read the cluster's current addresses: " + reason);
+        return PublicationReply.Read.NONE;
+    }
+
+    /// The initial members of a full token.
+    ///
+    /// @throws IllegalArgumentException when a registration is malformed
+    static InitialCluster parse(StartSettings settings, RegisteredPeers full) {
+        return InitialCluster.parse(full.text(), spelling(settings));
+    }
+
+    /// The text that the members' IDs depend on.
+    static String spelling(StartSettings settings) {
+        return settings.source() instanceof ClusterSource.Token token
+                ? token.token()
+                : ((ClusterSource.Discovery) settings.source()).url();
+    }
+
+    static DiscoveryErrors errors(StartSettings settings) {
+        return settings.source() instanceof ClusterSource.Token token
+                ? new TokenErrors(token.token())
+                : new UrlErrors(spelling(settings));
+    }
+
+    static void notice(StartInput in, String line) {
+        in.report(StartStep.Level.DISCOVERY, "discovery: " + line);
+    }
+
+    private static RegisteredPeers roster(StartInput in, TokenReply reply, String step) {
+        if (!(reply instanceof TokenReply.Listed(RegisteredPeers roster))) {
+            throw new StartInput.Decided(failure(in, reply, step));
+        }
+        if (isBeingRebuilt(roster)) {
+            throw new StartInput.Decided(new StartStep.Wait(
+                    WaitCause.Kind.TOKEN_CHANGING.cause(),
+                    "discovery: a cluster is rebuilding the token",
+                    Duration.ofSeconds(1)));
+        }
+        return roster;
+    }
+
+    private static boolean isBeingRebuilt(RegisteredPeers roster) {
+        return roster.has(TokenRebuild.EVICTION.name());
+    }
+
+    /// The step after a request that has not had its result.
+    static StartStep failure(StartInput in, TokenReply reply, String step) {
+        StartSettings settings = in.settings();
+        return switch (reply) {
+            case TokenReply.Refused(DiscoveryRefusal refusal)
+            when refusal.reason() == DiscoveryRefusal.Reason.UNKNOWN_TOKEN && settings.expectsHealing() ->
+                new StartStep.Wait(
+                        WaitCause.Kind.TOKEN_UNKNOWN.cause(),
+                        "waiting for the discovery token: " + refusal.problem()
+                                + ". A running cluster recreates its token; start its members, and run etcdctl doctor there."
+                                + " If no cluster was ever formed, correct the token",
+                        UNKNOWN_PAUSE);
+            case TokenReply.Refused(DiscoveryRefusal refusal) -> DiscoveryFailure.of(in, refusal);
+            case TokenReply.Unavailable(String reason, boolean silent)
+            when silent && !settings.expectsHealing() && !hasResponded(in.seen()) ->
+                DiscoveryFailure.of(in, new UrlErrors(spelling(settings)).noAnswer(reason));
+            case TokenReply.Unavailable(String reason, boolean _) ->
+                backOff(in, WaitCause.Kind.SERVICE_UNAVAILABLE, step, reason);
+            case TokenReply.Outdated _, TokenReply.Listed _, TokenReply.Registered _, TokenReply.Exists _ ->
+                new StartStep.Again();
+        };
+    }
+
+    // An error counts too: such a service is busy or restarting.
+    private static boolean hasResponded(ClusterObservation seen) {
+        return seen.earlier(TokenReply.Listed.class).isPresent() || seen.waits(WaitCause.Kind.SERVICE_UNAVAILABLE) > 0;
+    }
+
+    // As in etcd, the pauses are 2, 4, 8 ... 256 seconds, counted over the whole start.
+    private static StartStep backOff(StartInput in, WaitCause.Kind kind, String step, String reason) {
+        StartSettings settings = in.settings();
+        int limit = settings.expectsHealing() ? HEALING_EXPONENT_MAX : BACKOFF_EXPONENT_MAX;
+        Duration pause = Duration.ofSeconds(1L << Math.min(in.seen().waits(kind) + 1, limit));
+        String service = settings.source() instanceof ClusterSource.Token token
+                ? token.etcd().toString()
+                : DiscoveryUrl.parse(spelling(settings)).service();
+        return new StartStep.Wait(
+                kind.cause(),
+                "discovery: " + step + ": error connecting to " + service + ", retrying in " + pause.toSeconds() + "s: "
+                        + reason,
+                pause);
+    }
+}
