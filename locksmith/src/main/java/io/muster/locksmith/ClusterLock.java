@@ -136,7 +136,8 @@ final class ClusterLock {
                         member.hexId(),
                         member.name().isEmpty() ? member.hexId() : member.name(),
                         health.isUp(member),
-                        isThis && isHere(member)));
+                        isThis && isHere(member),
+                        health.wasRefusedByTls(member)));
             }
         }
         return new Quorum(members);

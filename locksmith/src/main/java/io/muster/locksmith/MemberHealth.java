@@ -6,6 +6,7 @@ import io.muster.client.CommandFailure;
 import io.muster.client.HealthProbe;
 import io.muster.client.HttpRequest;
 import io.muster.client.MemberUnreachable;
+import io.muster.common.tls.TlsRefusal;
 import io.muster.keyspace.membership.ClientUrls;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.HealthJson;
@@ -27,6 +28,7 @@ final class MemberHealth {
 
     private final Cluster cluster;
     private final HealthProbe probe;
+    private final Set<Long> refused = new HashSet<>();
     private @Nullable Set<String> reportedUp;
 
     MemberHealth(Cluster cluster, List<MemberInfo> members) {
@@ -42,8 +44,11 @@ final class MemberHealth {
                     return true;
                 }
                 reached = true;
-            } catch (MemberUnreachable | HealthProbe.WrongResponder | IllegalArgumentException _) {
+            } catch (MemberUnreachable | HealthProbe.WrongResponder | IllegalArgumentException e) {
                 // This says nothing about the member's health.
+                if (TlsRefusal.of(e).isPresent()) {
+                    refused.add(member.id());
+                }
             } catch (IOException | MalformedBytesException _) {
                 reached |= !probe.urls().isShared(url);
             }
@@ -56,6 +61,11 @@ final class MemberHealth {
             reportedUp = askEndpoint();
         }
         return reportedUp.contains(member.hexId());
+    }
+
+    /// Whether TLS has prevented a request of [#isUp].
+    boolean wasRefusedByTls(MemberInfo member) {
+        return refused.contains(member.id());
     }
 
     /// The IDs of the responding member and its connected peers, if it is healthy.

@@ -3,12 +3,15 @@ package io.muster.keyspace.server;
 import io.muster.common.os.Reason;
 import io.muster.common.os.ServiceCondition;
 import io.muster.common.os.ServiceCondition.Level;
+import io.muster.common.tls.TlsAdvice;
+import io.muster.common.tls.TlsRefusal;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.member.cluster.BootstrapHttp;
+import io.muster.member.cluster.PeerProbe;
 import io.muster.member.cluster.RunningCluster;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.PeerFigures;
@@ -32,12 +35,14 @@ record ProxyCondition(ServerConfig config, ClusterFile file, List<String> known,
             Optional<List<String>> saved = file.read();
             Optional<RunningCluster> cluster = RunningCluster.ask(http, saved.orElse(known), failures::add);
             if (cluster.isEmpty() || saved.isEmpty()) {
+                Optional<String> refusal = cluster.isEmpty() ? refusal(http, saved.orElse(known)) : Optional.empty();
                 return new ServiceCondition(
                         fallback ? Level.FAILED : Level.WAITING,
-                        role + ", and it reaches no member; start the members, or check the network and "
-                                + (config.tls().secret().isPresent()
-                                        ? "the cluster secret " + failures
-                                        : "the peer certificates"));
+                        role + ", and it reaches no member; "
+                                + refusal.orElse("start the members, or check the network and "
+                                        + (config.tls().secret().isPresent()
+                                                ? "the cluster secret " + failures
+                                                : "the peer certificates")));
             }
             return fallback ? ofFallback(role, http, cluster.get()) : new ServiceCondition(Level.OK, role);
         } catch (IOException e) {
@@ -74,8 +79,26 @@ record ProxyCondition(ServerConfig config, ClusterFile file, List<String> known,
                         + " members run, so the cluster tolerates no failure. "
                         + (heals
                                 ? "It replaces a lost member after join-replace-after"
-                                : "Start the missing member, or if it is lost, run etcdctl member remove ID. "
-                                        + remedy));
+                                : refusal(
+                                                        http,
+                                                        voters.stream()
+                                                                .filter(voter -> !running.contains(voter))
+                                                                .flatMap(voter -> voter.peerUrls().stream())
+                                                                .toList())
+                                                .orElse(
+                                                        "Start the missing member, or if it is lost, run etcdctl member remove ID")
+                                        + ". " + remedy));
+    }
+
+    private Optional<String> refusal(WebClient http, List<String> peerUrls) throws InterruptedException {
+        for (PeerProbe probe : PeerProbe.at(http, peerUrls)) {
+            if (probe instanceof PeerProbe.RefusedByTls(String url, TlsRefusal cause, String reason)) {
+                return Optional.of("TLS fails with " + url + ": "
+                        + TlsAdvice.of(cause, reason, !tls.secrets().isEmpty(), "this machine")
+                                .line());
+            }
+        }
+        return Optional.empty();
     }
 
     // 0 if the members are etcd, or of an earlier release.

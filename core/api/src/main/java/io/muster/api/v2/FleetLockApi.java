@@ -177,7 +177,8 @@ final class FleetLockApi {
                         each.hexId(),
                         each.name().isEmpty() ? each.hexId() : each.name(),
                         each.id() == member.id() || member.isConnected(each.id()),
-                        here.contains(each.id())))
+                        here.contains(each.id()),
+                        member.caller(each.id()).refusal().isPresent()))
                 .toList());
     }
 

@@ -11,7 +11,12 @@ public record Quorum(List<Member> members) {
     /// A member of the keyspace.
     ///
     /// @param isHere whether it runs on the machine that wants to reboot
-    public record Member(String id, String name, boolean isUp, boolean isHere) {
+    /// @param refusedByTls whether TLS has kept the check from it, so that it may run although it is not up
+    public record Member(String id, String name, boolean isUp, boolean isHere, boolean refusedByTls) {
+        public Member(String id, String name, boolean isUp, boolean isHere) {
+            this(id, name, isUp, isHere, false);
+        }
+
         /// On CoreOS a member has the id of its machine as its name.
         private boolean runsOn(String machine, Map<String, Set<String>> notes) {
             return name.equals(machine) || notes.getOrDefault(machine, Set.of()).contains(id);
@@ -49,8 +54,12 @@ public record Quorum(List<Member> members) {
             }
         }
         if (!down.isEmpty()) {
-            return Optional.of("member " + String.join(", ", down)
-                    + " of the keyspace is down: wait for it, start it, or remove it from the cluster");
+            boolean refused =
+                    members.stream().anyMatch(member -> member.refusedByTls() && down.contains(member.name()));
+            return Optional.of("member " + String.join(", ", down) + " of the keyspace is "
+                    + (refused
+                            ? "down or cut off by TLS: etcdctl doctor names the cause, such as a wrong clock"
+                            : "down: wait for it, start it, or remove it from the cluster"));
         }
         int needed = members.size() / 2 + 1;
         return !awaited.isEmpty() && own > 0 && left - own < needed

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -71,5 +72,15 @@ class QuorumTest {
         return Arrays.stream(text.split("", -1))
                 .filter(letter -> !letter.isEmpty())
                 .toList();
+    }
+
+    @Test
+    void advisesNoRemovalOfAMemberThatTlsCutsOff() {
+        var quorum = new Quorum(List.of(new Quorum.Member("1", "one", false, false, true)));
+
+        assertEquals(
+                Optional.of(
+                        "member one of the keyspace is down or cut off by TLS: etcdctl doctor names the cause, such as a wrong clock"),
+                quorum.objection(Set.of(), "machine", Map.of()));
     }
 }

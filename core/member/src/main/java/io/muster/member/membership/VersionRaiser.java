@@ -188,7 +188,7 @@ public final class VersionRaiser {
                             Long.toHexString(id),
                             links.isConnected(id)
                                     ? "runs an older release or has --max-cluster-version set"
-                                    : "is unreachable; start or remove it");
+                                    : "is unreachable; etcdctl doctor shows whether to start or remove it");
                 }
             });
         }
