@@ -94,6 +94,11 @@ final class DoctorCommand {
             Thread.sleep(PAUSE);
             verdict = examine();
         }
+        // The first rehearsal of a busy member loads many classes.
+        if (verdict.findings().stream().anyMatch(finding -> finding.check().equals(Diagnosis.HEALING_INCOMPLETE))) {
+            Thread.sleep(PAUSE);
+            verdict = examine();
+        }
         print(verdict, format);
         return (strict ? verdict.isPromise() : verdict.errors() == 0) ? ExitCode.OK : ExitCode.CLUSTER_UNHEALTHY;
     }

@@ -59,6 +59,13 @@ class DoctorCommandTest {
     }
 
     @Test
+    void asksAgainForTheResultOfARehearsal() throws IOException {
+        var pending = new Problem(false, Diagnosis.HEALING_INCOMPLETE, "", "no result", "wait");
+
+        assertEquals(HEALTHY, doctor(member(view(List.of(pending), List.of(), Scope.HEALING), unchecked(List.of()))));
+    }
+
+    @Test
     void aReportToAnyMemberSuffices() throws IOException {
         String other = member(unchecked(List.of(), "a"));
 

@@ -38,6 +38,9 @@ public record Diagnosis(
     /// The check of a member that cannot examine the healing which only others are configured for.
     public static final String HEALING_UNCHECKED = "healing-unchecked";
 
+    /// The check of a member whose rehearsal of a replacement has no result yet.
+    public static final String HEALING_INCOMPLETE = "healing-incomplete";
+
     /// The parts of the promise of `no problems found` that a member has checked.
     public enum Scope {
         /// The member runs a release up to 0.3.0.

@@ -98,7 +98,7 @@ public final class HealingChecks {
                         "correct --join-user, --join-cert, --join-key and --join-cacert in the user-data and on the members, or use a cluster secret");
             case Rehearsal.Unfinished(String reason) ->
                 warning(
-                        "incomplete",
+                        Diagnosis.HEALING_INCOMPLETE,
                         "it is unknown whether a new machine could join through " + source + ": " + reason,
                         "check that the members reach it and each other's client URLs, and run etcdctl doctor again");
         }

@@ -235,7 +235,8 @@ class PromiseTest {
 
     @Test
     void aCheckThatCouldNotRunIsNoPass() {
-        assertEquals("incomplete", findings(3, cluster -> cluster.rehearsal = new Rehearsal.Unfinished("slow")));
+        assertEquals(
+                "healing-incomplete", findings(3, cluster -> cluster.rehearsal = new Rehearsal.Unfinished("slow")));
         assertEquals("healing-unchecked", findings(3, cluster -> {
             cluster.heals = false;
             cluster.server(3).heals = true;
