@@ -46,6 +46,7 @@ public final class AddressPublisher implements AutoCloseable {
     private static final Duration FULL_CHECK = Duration.ofMinutes(5);
     private static final Duration UNCHECKED_LIMIT = Duration.ofSeconds(10);
     private static final int REFUSALS_MAX = 5;
+    private static final int OVERTAKEN_MAX = 3;
 
     /// The job's access to the world outside its member.
     ///
@@ -76,6 +77,7 @@ public final class AddressPublisher implements AutoCloseable {
     private boolean running;
     private int attempts;
     private int failures;
+    private int overtaken;
     private boolean checked;
     private @Nullable Settled settled;
     private @Nullable Kind logged;
@@ -128,13 +130,15 @@ public final class AddressPublisher implements AutoCloseable {
     public CompletableFuture<Void> check(Duration limit) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         scheduler.after(limit.toNanos(), () -> done.complete(null));
-        loop.execute(() -> {
-            if (requested == null) {
-                requested = new CompletableFuture<>();
-            }
-            var _ = requested.thenRun(() -> done.complete(null));
-        });
+        loop.execute(() -> request(done));
         return done;
+    }
+
+    private void request(CompletableFuture<Void> done) {
+        if (requested == null) {
+            requested = new CompletableFuture<>();
+        }
+        var _ = requested.thenRun(() -> done.complete(null));
     }
 
     @Override
@@ -161,7 +165,9 @@ public final class AddressPublisher implements AutoCloseable {
         var _ = attempt(request == null ? settled : null, mayWrite)
                 .whenComplete((result, thrown) -> loop.execute(() -> {
                     ended(own, thrown == null ? result : Optional.empty(), thrown);
-                    if (request != null) {
+                    if (request != null && isContended()) {
+                        request(request);
+                    } else if (request != null) {
                         request.complete(null);
                     }
                 }));
@@ -204,6 +210,7 @@ public final class AddressPublisher implements AutoCloseable {
     /// @param own what the member knew when the attempt began
     private void ended(OwnCluster own, Optional<Settled> result, @Nullable Throwable thrown) {
         running = false;
+        overtaken = thrown != null && TokenFailure.of(thrown).kind() == Kind.OVERTAKEN ? overtaken + 1 : 0;
         if (thrown != null) {
             failed(TokenFailure.of(thrown));
         } else if (result.isPresent() && round.own().canSign()) {
@@ -223,7 +230,7 @@ public final class AddressPublisher implements AutoCloseable {
         Duration longest = !own.hasLeader()
                 ? LEADERLESS_CHECK
                 : own.role() == OwnCluster.Role.FOLLOWER && result.isPresent() ? FOLLOWER_CHECK : LEADER_CHECK;
-        attempts = result.isPresent() && own.hasLeader() ? 0 : attempts + 1;
+        attempts = result.isPresent() && own.hasLeader() ? 0 : isContended() ? overtaken : attempts + 1;
         long pause = attempts == 0
                 ? longest.toNanos()
                 : Math.min(longest.toNanos(), FIRST_RETRY.toNanos() << Math.min(attempts - 1, 10));
@@ -233,13 +240,7 @@ public final class AddressPublisher implements AutoCloseable {
 
     private void failed(TokenFailure failure) {
         Kind kind = failure.kind();
-        int tolerated =
-                switch (kind) {
-                    case OVERTAKEN -> 3;
-                    case UNAVAILABLE -> 1;
-                    case FORBIDDEN, UNSUPPORTED, UNKNOWN -> 0;
-                };
-        if (++failures <= tolerated) {
+        if (kind == Kind.OVERTAKEN ? isContended() : ++failures == 1 && kind == Kind.UNAVAILABLE) {
             LOG.debug("discovery: cannot publish the members' addresses at the token yet: {}", failure.reason());
             return;
         }
@@ -256,6 +257,11 @@ public final class AddressPublisher implements AutoCloseable {
                     failure.reason(),
                     remedy(kind));
         }
+    }
+
+    // Another member has probably made the same repair, which the next attempt shows.
+    private boolean isContended() {
+        return overtaken > 0 && overtaken <= OVERTAKEN_MAX;
     }
 
     private void reportUnchecked() {
