@@ -16,6 +16,7 @@ import io.muster.keyspace.wire.Diagnosis.Scope;
 import io.muster.keyspace.wire.Exposure;
 import io.muster.keyspace.wire.MalformedBytesException;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -43,6 +45,8 @@ final class DoctorCommand {
     private static final List<String> NOT_EXAMINED = List.of(UNCHECKED, "member-down", "divergence");
     private static final String NO_ROUTE = "it is not the client URL of a current Muster member";
     private static final String ONLY_GRPC = "the member is running, but this address serves only gRPC";
+    private static final String LATE =
+            "check whether its machine is reachable, and whether the member or this machine is paused or overloaded; or correct --endpoints";
     private static final int ATTEMPTS = 3;
     // Longer than a member reuses its diagnosis.
     private static final Duration PAUSE = Duration.ofMillis(1100);
@@ -53,9 +57,9 @@ final class DoctorCommand {
 
     /// @param diagnosis null after a failure
     /// @param responded whether a server has sent any HTTP response
-    /// @param tls present if TLS has prevented the request
+    /// @param remedy present if a server may run there although it has not responded
     private record Visit(
-            String url, @Nullable Diagnosis diagnosis, String failure, boolean responded, Optional<TlsAdvice> tls) {
+            String url, @Nullable Diagnosis diagnosis, String failure, boolean responded, Optional<String> remedy) {
         Visit(String url, @Nullable Diagnosis diagnosis, String failure, boolean responded) {
             this(url, diagnosis, failure, responded, Optional.empty());
         }
@@ -161,7 +165,7 @@ final class DoctorCommand {
                 guesses.stream().filter(visit -> visit.diagnosis() != null).toList();
         return answered.isEmpty()
                 ? List.of(guesses.stream()
-                        .filter(visit -> visit.responded() || visit.tls().isPresent())
+                        .filter(visit -> visit.responded() || visit.remedy().isPresent())
                         .findFirst()
                         .orElse(guesses.getFirst()))
                 : answered;
@@ -206,7 +210,7 @@ final class DoctorCommand {
 
     // No member knows these findings.
     private Stream<Problem> ofServer(Visit visit) {
-        if (visit.tls().isPresent()) {
+        if (visit.remedy().isPresent()) {
             return Stream.empty();
         }
         if (!visit.responded()) {
@@ -253,9 +257,7 @@ final class DoctorCommand {
                 "no diagnosis from " + visit.url() + ": " + visit.failure(),
                 visit.failure().equals(ONLY_GRPC)
                         ? "give --endpoints one of the member's --listen-client-http-urls"
-                        : visit.tls()
-                                .map(TlsAdvice::remedy)
-                                .orElse("start the member, or correct --endpoints and the TLS options"));
+                        : visit.remedy().orElse("start the member, or correct --endpoints and the TLS options"));
     }
 
     private static List<Problem> merge(Map<String, Diagnosis> views) {
@@ -375,7 +377,15 @@ final class DoctorCommand {
                             },
                             true);
         } catch (IOException e) {
-            return new Visit(url, null, Reason.of(e), false, cluster.tlsAdvice(e));
+            boolean late = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                    .anyMatch(SocketTimeoutException.class::isInstance);
+            return new Visit(
+                    url,
+                    null,
+                    Reason.of(e),
+                    false,
+                    cluster.tlsAdvice(e).map(TlsAdvice::remedy).or(() -> Optional.of(LATE)
+                            .filter(_ -> late)));
         } catch (IllegalArgumentException | MalformedBytesException e) {
             return new Visit(url, null, Reason.of(e), false);
         } catch (CommandFailure e) {
