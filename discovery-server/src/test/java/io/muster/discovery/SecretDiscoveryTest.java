@@ -116,6 +116,26 @@ class SecretDiscoveryTest {
     }
 
     @Test
+    void aNewMachineTakesOverTheRegistrationOfALostOne() throws Exception {
+        TokenKind.Issued token = TokenKind.V3.issue(service, nodes, 3);
+        var lost = run(a, token.flags());
+        Eventually.await("its registration", () -> token.listing().call().contains(a.registration()));
+        nodes.interrupt(lost);
+        var second = run(b, token.flags());
+        var third = run(c, token.flags());
+        nodes.awaitProgress(b, "1 of 3");
+
+        KeyspaceServer replacement = founded(run(d, token.flags()));
+
+        founded(third);
+        awaitVoters(founded(second), "b", "c", "d");
+        Eventually.await("the publication", () -> token.published()
+                .filter(found -> found.clusterId() == replacement.clusterId())
+                .isPresent());
+        LocalNodes.standing(run(a, token.flags("--discovery-fallback=proxy")));
+    }
+
+    @Test
     void theClusterHealsItself() throws Exception {
         TokenKind.Issued token = TokenKind.URL.issue(service, nodes, 3);
         List<KeyspaceServer> members = bootstrap(() -> token.flags(AUTO));

@@ -96,6 +96,26 @@ class OwnRemovalTest {
     }
 
     @Test
+    void oneThatWasAddedAgainSetsItsDataAside() throws Exception {
+        removeThird();
+        assertStopsForGood(three);
+        String existing = "--initial-cluster-state=existing";
+        assertEquals(
+                75,
+                assertThrows(StartFailure.class, () -> servers.start(third, cluster, existing))
+                        .exitCode());
+        long id = servers.add(first, third.peerUrl());
+        Eventually.await("the new entry", () -> two.view().members().size() == 3);
+
+        assertEquals(id, servers.start(third, cluster, existing).self().id());
+
+        Eventually.await(
+                "the key",
+                () -> servers.get(third.clientUrl() + "/v2/keys/a").body().contains("old"));
+        assertTrue(Files.exists(third.dataDir().resolve("removed/member/identity")));
+    }
+
+    @Test
     void aMemberWithoutPeersStillServesLocalReads() throws Exception {
         Eventually.await("a later write", () -> servers.put(third, "/b", "1") < 300);
         three.close();

@@ -4,7 +4,6 @@ import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.config.ServerMode;
 import io.muster.keyspace.server.v04.MachineJoin;
 import io.muster.member.cluster.InitialCluster;
-import io.muster.member.cluster.PeerProbe;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +61,8 @@ final class ProxySteps {
                     return takeover.get();
                 }
             }
-            seen = Sighting.at(in, known.peerUrls(), known.clusterIds());
+            seen = Sighting.at(
+                    in, Stream.concat(lastSeen(in, known.clusterIds()), known.peerUrls()), known.clusterIds());
         }
         Optional<StartStep> chosen = TakeoverSteps.lateStart(in, seen.responses(), Optional.empty());
         if (chosen.isPresent()) {
@@ -96,12 +96,13 @@ final class ProxySteps {
         if (clusterId == 0) {
             return new Sighting(List.of(), List.of());
         }
-        List<PeerProbe> earlier = in.seen()
-                .earlier(StartQuery.Probes.class)
-                .map(StartQuery.Probes::results)
-                .orElse(List.of());
-        Stream<String> lastSeen = Sighting.running(earlier, Set.of(clusterId)).stream()
+        Set<Long> expected = Set.of(clusterId);
+        return Sighting.at(in, Stream.concat(lastSeen(in, expected), in.data().proxiedUrls().stream()), expected);
+    }
+
+    private static Stream<String> lastSeen(StartInput in, Set<Long> clusterIds) {
+        return in.seen().earlier(StartQuery.Probes.class).stream()
+                .flatMap(probes -> Sighting.running(probes.results(), clusterIds).stream())
                 .flatMap(cluster -> StartInput.peerUrls(cluster.members()));
-        return Sighting.at(in, Stream.concat(lastSeen, in.data().proxiedUrls().stream()), Set.of(clusterId));
     }
 }

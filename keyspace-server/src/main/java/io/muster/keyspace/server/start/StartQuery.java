@@ -33,7 +33,10 @@ public sealed interface StartQuery<A> extends StartRequest<A> {
         }
     }
 
-    record ReadPublication() implements StartQuery<PublicationReply> {
+    /// Reads what the token's cluster has published.
+    ///
+    /// @param full whether the token is full, which it may become within a round
+    record ReadPublication(boolean full) implements StartQuery<PublicationReply> {
         @Override
         public CompletableFuture<PublicationReply> sendTo(StartHost host) {
             return host.readPublication();

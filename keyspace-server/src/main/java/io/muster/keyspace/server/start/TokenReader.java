@@ -83,7 +83,7 @@ final class TokenReader {
                 && seen.repetitions(WaitCause.Kind.PUBLICATION_UNAVAILABLE.cause()) == 0) {
             return earlier.get();
         }
-        PublicationReply reply = in.need(new StartQuery.ReadPublication());
+        PublicationReply reply = in.need(new StartQuery.ReadPublication(roster.isComplete()));
         if (!(reply instanceof PublicationReply.Unavailable(String reason))) {
             return (PublicationReply.Read) reply;
         }

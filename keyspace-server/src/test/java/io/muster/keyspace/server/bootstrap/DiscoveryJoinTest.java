@@ -296,6 +296,18 @@ class DiscoveryJoinTest {
     }
 
     @Test
+    void publicationIsReadAgainOnceTheTokenIsFull() throws Exception {
+        file().add(self);
+        service.on(size(), value("_config/size", "2", 5))
+                .on(listing(), listingOf(9, self, N1, 8))
+                .on(nextArrival(10), event("create", "b2", N2, 11));
+
+        assertJoined(N1 + "," + N2);
+
+        assertEquals(List.of(size(), listing(), publication(), nextArrival(10), publication()), service.requests());
+    }
+
+    @Test
     void whatIsNoNewcomerLeadsToAFreshListing() throws Exception {
         service.on(size(), value("_config/size", "2", 5))
                 .on(

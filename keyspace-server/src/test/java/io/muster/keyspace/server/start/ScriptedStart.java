@@ -1,0 +1,117 @@
+package io.muster.keyspace.server.start;
+
+import io.muster.host.process.StartFailure;
+import io.muster.keyspace.server.bootstrap.TokenReply;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.member.cluster.PeerProbe;
+import io.muster.storage.History;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Drives [StartSequence] for one server whose surroundings a test describes. It has no loop, so a test sees each wait.
+final class ScriptedStart {
+    final List<StartEffect<?>> effects = new ArrayList<>();
+    final Map<String, PeerProbe> probes = new HashMap<>();
+    final Map<String, AgreementReply.Waiting> waiting = new HashMap<>();
+    LocalData data = new LocalData(Optional.empty(), false, Set.of(), Optional.empty(), false, List.of(), 0);
+    TokenReply token = new TokenReply.Unavailable("connection refused", false);
+    PublicationReply publication = PublicationReply.Read.NONE;
+    History history = History.BLANK;
+
+    final StartSettings settings;
+    private ClusterObservation seen = ClusterObservation.nothing();
+    private long nanos;
+
+    /// The server `name`, at [#url].
+    ScriptedStart(String name, String... flags) throws StartFailure {
+        List<String> all = new ArrayList<>(
+                List.of("--name=" + name, "--data-dir=/nonexistent", "--initial-advertise-peer-urls=" + url(name)));
+        all.addAll(List.of(flags));
+        settings = StartSettings.of(ServerConfig.parse(all, Map.of()));
+    }
+
+    static String url(String name) {
+        return "https://" + name + ".invalid:2380";
+    }
+
+    /// The outcome, or the wait after a minute.
+    StartStep runAMinute() {
+        long end = nanos + Duration.ofMinutes(1).toNanos();
+        while (true) {
+            StartStep step = round();
+            if (step instanceof StartStep.Wait wait) {
+                seen = seen.after(wait, nanos);
+                nanos += wait.pause().toNanos();
+            }
+            if (step instanceof StartStep.Outcome || nanos > end || effects.contains(new StartEffect.SetDataAside())) {
+                return step;
+            }
+        }
+    }
+
+    AgreementState agreement() {
+        return data.agreement().orElseThrow();
+    }
+
+    private StartStep round() {
+        seen = seen.inNewRound(nanos, 42);
+        LocalData atStart = data;
+        while (true) {
+            StartStep step = StartSequence.next(settings, atStart, seen);
+            switch (step) {
+                case StartRequest<?> request -> answer(request);
+                case StartStep.Report report -> seen = seen.after(report);
+                default -> {
+                    return step;
+                }
+            }
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private <A> void answer(StartRequest<A> request) {
+        if (request instanceof StartEffect<?> effect) {
+            effects.add(effect);
+        }
+        seen = seen.with(request, (A) result(request), nanos);
+    }
+
+    private Object result(StartRequest<?> request) {
+        return switch (request) {
+            case StartQuery.ListToken _ -> token;
+            case StartQuery.ReadPublication _ -> publication;
+            case StartQuery.ReadHistory _ -> history;
+            case StartQuery.ProbePeers(List<String> urls) ->
+                new StartQuery.Probes(urls.stream().map(this::probe).toList());
+            case StartQuery.AskAnyPeer ask ->
+                Sighting.running(ask.urls().stream().map(this::probe).toList(), Set.of()).stream()
+                        .findFirst();
+            case StartQuery.AskWaitingPeers(List<String> urls) ->
+                new StartQuery.Replies(urls.stream().collect(Collectors.toMap(url -> url, this::reply)));
+            case StartEffect.Announce _ ->
+                new StartEffect.Callers(waiting.keySet().stream().sorted().toList());
+            case StartEffect.SaveAgreement(AgreementState state) -> {
+                data = new LocalData(
+                        Optional.empty(), false, data.registrations(), Optional.of(state), false, List.of(), 0);
+                yield request;
+            }
+            case StartEffect.Withdraw _, StartEffect.MarkRemoved _, StartEffect.SetDataAside _ -> request;
+            default -> throw new AssertionError("unexpected " + request);
+        };
+    }
+
+    private AgreementReply reply(String url) {
+        AgreementReply.Waiting server = waiting.get(url);
+        return server == null ? new AgreementReply.NotWaiting(probe(url)) : server;
+    }
+
+    private PeerProbe probe(String url) {
+        return probes.getOrDefault(url, new PeerProbe.Unreachable(url, "connection refused"));
+    }
+}
