@@ -2,6 +2,7 @@ package io.muster.keyspace.server;
 
 import io.muster.host.loop.Scheduler;
 import io.muster.host.process.StartFailure;
+import io.muster.keyspace.condition.JobStatus;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.start.StartLoop;
 import io.muster.keyspace.server.start.StartSettings;
@@ -57,6 +58,11 @@ public final class ClusterStart implements AutoCloseable {
             boolean _ = config.dataDir().toFile().delete();
         }
         return outcome.resultNow();
+    }
+
+    /// See [StartLoop#reportRefusalsTo].
+    void reportRefusalsTo(JobStatus status) {
+        loop.reportRefusalsTo(status);
     }
 
     /// Closes the connections and the peer port. May be called repeatedly.

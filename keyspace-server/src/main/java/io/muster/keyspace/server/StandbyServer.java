@@ -4,6 +4,7 @@ import io.muster.common.os.Reason;
 import io.muster.common.os.ServiceCondition;
 import io.muster.host.process.StartFailure;
 import io.muster.http.server.ClientSockets;
+import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.keyspace.server.start.StartStep;
@@ -65,6 +66,7 @@ public final class StandbyServer implements RunningServer {
                 LOG.info("--join=auto: this proxy becomes a member when the cluster has a place for it");
             }
         }
+        start.reportRefusalsTo(proxy.conditions().add(BackgroundJob.JOIN));
         StandbyServer server = new StandbyServer(config, tls, machine, start, proxy);
         server.thread.start();
         return server;

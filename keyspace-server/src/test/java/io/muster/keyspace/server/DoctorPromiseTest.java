@@ -11,6 +11,7 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.wire.Diagnosis;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -52,6 +53,15 @@ class DoctorPromiseTest {
             servers.send("PUT", b, "/v2/auth/users/root", "application/json", user);
             servers.send("PUT", b, "/v2/auth/enable", "application/json", "");
             await(servers, a, "healing-access");
+
+            Place spare = new Place("http", "c", root.resolve("spare"), Ports.free(), c.peer());
+            servers.startProxy(spare, "--proxy=on", list).close();
+            RunningServer standby = servers.start(spare.flags(list, "--join=auto"), Map.of());
+            Eventually.await("the refusal", () -> standby.warnings().stream()
+                    .map(Problem::check)
+                    .toList()
+                    .contains("join"));
+            standby.close();
 
             String login = "--join-user=root:right";
             String existing = "--initial-cluster-state=existing";

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.start;
 
 import io.muster.host.loop.Scheduler;
 import io.muster.host.process.StartFailure;
+import io.muster.keyspace.condition.JobStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -21,6 +22,7 @@ public final class StartLoop {
     private CompletableFuture<StartStep.Outcome> outcome = new CompletableFuture<>();
     private String reported = "";
     private long reportedNanos;
+    private Consumer<WaitCause.Kind> onWait = _ -> {};
 
     /// @param executor runs the loop's tasks one after the other, and never within the call; the loop ends
     ///     if it drops one
@@ -37,6 +39,22 @@ public final class StartLoop {
         outcome = new CompletableFuture<>();
         execute(this::beginRound);
         return outcome;
+    }
+
+    /// Reports to a proxy's conditions whether it is refused as a member. Call it before [#run].
+    public void reportRefusalsTo(JobStatus status) {
+        onWait = kind -> {
+            switch (kind) {
+                // The reason may contain the token.
+                case REFUSED_AS_PROXY ->
+                    status.failed(
+                            "this proxy is refused as a member, so it would replace no lost one",
+                            "its log names the cause after 'staying a proxy'; correct that, and restart it");
+                // These precede each refusal, and say nothing new.
+                case JOIN_REJECTED, JOIN_CONFLICT, DIFFERENT_HISTORIES, PEER_PORTS_CLOSED, NAMESAKE_RUNNING -> {}
+                default -> status.succeeded();
+            }
+        };
     }
 
     private void beginRound() {
@@ -68,6 +86,7 @@ public final class StartLoop {
     private void endRound(StartStep step) {
         if (step instanceof StartStep.Wait wait) {
             report(wait);
+            onWait.accept(wait.cause().kind());
             seen = seen.after(wait, scheduler.nanoTime());
             scheduler.after(wait.pause().toNanos(), () -> execute(this::beginRound));
             return;
