@@ -158,7 +158,12 @@ public final class SimulatedDisk implements Disk {
 
     /// Another disk with what this one shows now.
     public synchronized SimulatedDisk copy() {
-        SimulatedDisk copy = new SimulatedDisk();
+        return copy(new Observer() {});
+    }
+
+    /// The same, with an observer of its own.
+    public synchronized SimulatedDisk copy(Observer ofCopy) {
+        SimulatedDisk copy = new SimulatedDisk(ofCopy);
         names.forEach((path, file) -> copy.names.put(path, file.copyTo(copy)));
         copy.durableNames.putAll(copy.names);
         return copy;

@@ -17,9 +17,8 @@ import io.muster.member.cluster.Healing;
 import io.muster.member.cluster.Healing.Rehearsal;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.member.cluster.PeerProbe;
-import io.muster.member.cluster.PublishedCluster;
 import io.muster.member.token.TokenFailure;
-import io.muster.member.token.TokenState;
+import io.muster.member.token.TokenRehearsal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +28,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 
 /// Looks for the cluster as a new machine with this member's settings would, for the promise of `etcdctl
 /// doctor`.
@@ -126,27 +124,10 @@ record ReplacementRehearsal(
             if (publisher.isPresent()) {
                 publisher.get().check(REPAIR_LIMIT).get();
             }
-            return directedBy(RemoteToken.of(config).orElseThrow().read().get());
+            return TokenRehearsal.of(RemoteToken.of(config).orElseThrow().read().get());
         } catch (ExecutionException e) {
             return new Rehearsal.Astray(TokenFailure.of(e).reason());
         }
-    }
-
-    private Rehearsal directedBy(TokenState token) {
-        Optional<InitialCluster> initial = token.initial();
-        Optional<Long> clusterId =
-                token.published().map(PublishedCluster::clusterId).or(() -> initial.map(InitialCluster::clusterId));
-        if (token.isLost() || clusterId.isEmpty()) {
-            return new Rehearsal.Astray(
-                    token.isLost()
-                            ? "the service does not know it"
-                            : "it is not full, so new machines would bootstrap");
-        }
-        return new Rehearsal.Directed(
-                clusterId.get(),
-                peerUrls(Stream.concat(
-                                token.addresses().stream(), initial.stream().flatMap(first -> first.members().stream()))
-                        .toList()));
     }
 
     // A list or a DNS record may name a member by another host than the member list does.

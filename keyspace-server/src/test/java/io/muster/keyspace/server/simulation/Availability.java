@@ -106,8 +106,8 @@ final class Availability {
             boolean slow = up.stream().anyMatch(member -> member.isStalled(TIMEOUT_NANOS / 2));
             boolean damaged =
                     quorum.members().stream().anyMatch(member -> member.data().isSpoiled());
-            boolean dropped = up.stream()
-                    .anyMatch(from -> up.stream().anyMatch(to -> world.network().awaitsTimeout(from.id(), to.id())));
+            boolean dropped = up.stream().anyMatch(from -> up.stream()
+                    .anyMatch(to -> world.network().awaitsTimeout(from.machine(), to.machine())));
             this.faultTimeouts = (dropped ? TIMEOUTS_FOR_DEAD_CONNECTION : 0)
                     + (world.addresses().involves(quorum.members()) ? TIMEOUTS_FOR_MOVE : 0)
                     + (slow ? TIMEOUTS_FOR_SLOW_DISK : 0)
@@ -196,11 +196,11 @@ final class Availability {
             long slowest = 0;
             for (SimulatedMember one : quorum.members()) {
                 for (SimulatedMember other : up) {
-                    if (one == other || world.network().canConnect(one.id(), other.id())) {
+                    if (one == other || world.network().canConnect(one.machine(), other.machine())) {
                         long link = world.network()
                                 .roundTripNanos(
-                                        one.id(),
-                                        other.id(),
+                                        one.machine(),
+                                        other.machine(),
                                         world.sizes().engine().partBytes());
                         slowest = Math.max(slowest, link + one.usualForceNanos() + other.usualForceNanos());
                     }

@@ -75,6 +75,11 @@ final class Clones {
         watch(image, () -> processes.stream().noneMatch(SimulatedProcess::isEnded));
     }
 
+    /// Checks the frames of a copy that something else starts.
+    void add(long machine, UncheckedMachine copy) {
+        running.put(machine, copy);
+    }
+
     /// Switches off the copies that would rightly hold up a move.
     void stopRivals() {
         rivals.stream().filter(copy -> !knowsItself(copy)).forEach(UncheckedMachine::kill);
@@ -135,6 +140,6 @@ final class Clones {
     }
 
     private String name(long machine) {
-        return running.containsKey(machine) ? "the copy of member " + (machine - FIRST_MACHINE) : "member " + machine;
+        return running.containsKey(machine) ? "the copy on machine " + machine : "the member on machine " + machine;
     }
 }

@@ -12,6 +12,7 @@ import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
 import io.muster.member.EntryProbe;
+import io.muster.storage.LogPosition;
 import io.muster.storage.LogRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -128,6 +129,11 @@ final class CommittedLog {
     /// The store index before the first event.
     long firstStoreIndex() {
         return firstStoreIndex;
+    }
+
+    /// The position of a committed entry.
+    LogPosition positionOf(long index) {
+        return new LogPosition(committedAt(index).term(), index);
     }
 
     private Committed committedAt(long index) {

@@ -59,11 +59,11 @@ final class Histories {
     }
 
     private boolean isUnknownToAMajority(SimulatedHistory history) {
-        long without = world.members().stream()
-                .filter(member ->
-                        world.founders().contains(member.id()) && !member.data().holds(history))
+        long without = history.initialMembers().stream()
+                .map(world::member)
+                .filter(member -> member == null || !member.data().holds(history))
                 .count();
-        return without > world.founders().size() / 2;
+        return without > history.initialMembers().size() / 2;
     }
 
     private SimulatedHistory add(Origin origin, CommittedLog log) {

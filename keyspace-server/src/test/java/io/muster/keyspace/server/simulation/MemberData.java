@@ -34,7 +34,10 @@ final class MemberData {
     private final long id;
     private final SimulatedDisk disk;
     private final SimulatedFiles files;
-    private final MemoryV3Disk v3 = new MemoryV3Disk();
+    private final MemoryV3Disk v3;
+    private final Origin empty;
+    private final Supplier<@Nullable LogProbe> log;
+    private final Runnable forcing;
     private MemberRecord record;
     private boolean restoring;
     private boolean spoiled;
@@ -43,15 +46,38 @@ final class MemberData {
     private boolean keepsVoting;
     private LogPosition endBeforeRepair = LogPosition.NONE;
 
+    /// @param empty the origin of a log that begins on this disk
     /// @param log that of the running process; null when there is none
     /// @param forcing called before each force
-    MemberData(World world, long id, Supplier<@Nullable LogProbe> log, Runnable forcing) {
+    MemberData(World world, long id, Origin empty, Supplier<@Nullable LogProbe> log, Runnable forcing) {
         this.world = world;
         this.id = id;
-        this.record = new MemberRecord(world, id, Origin.EMPTY);
+        this.empty = empty;
+        this.log = log;
+        this.forcing = forcing;
+        this.record = new MemberRecord(world, id, empty);
         this.files = new SimulatedFiles(directory());
+        this.disk = new SimulatedDisk(observer());
+        this.v3 = new MemoryV3Disk();
         files.whenSetAside(this::setAside);
-        this.disk = new SimulatedDisk(new SimulatedDisk.Observer() {
+    }
+
+    /// An image of an undamaged disk, as it is now.
+    MemberData(MemberData original) {
+        this.world = original.world;
+        this.id = original.id;
+        this.empty = original.empty;
+        this.log = original.log;
+        this.forcing = original.forcing;
+        this.record = original.record.copy();
+        this.files = original.files.copy(true);
+        this.disk = original.disk.copy(observer());
+        this.v3 = original.v3.copy();
+        files.whenSetAside(this::setAside);
+    }
+
+    private SimulatedDisk.Observer observer() {
+        return new SimulatedDisk.Observer() {
             @Override
             public void written(LogRecord written) {
                 if (!restoring) {
@@ -63,7 +89,7 @@ final class MemberData {
             public void forcing() {
                 forcing.run();
             }
-        });
+        };
     }
 
     Path directory() {
@@ -179,7 +205,7 @@ final class MemberData {
         endBeforeRepair = logEnd();
         disk.clear();
         v3.directory().discard();
-        record = new MemberRecord(world, id, Origin.EMPTY);
+        record = new MemberRecord(world, id, empty);
         record.repairIn(history, granted, end.isPresent() ? acknowledged : null);
         spoiled = false;
         logSpoiled = false;

@@ -50,6 +50,24 @@ final class MemberRecord {
         this.acknowledged = origin.index();
     }
 
+    /// The record of a copy of the disk.
+    MemberRecord copy() {
+        MemberRecord copy = new MemberRecord(world, id, origin);
+        copy.votes.putAll(votes);
+        copy.terms.putAll(terms);
+        copy.entries.putAll(entries);
+        copy.vote = vote;
+        copy.committed = committed;
+        copy.acknowledged = acknowledged;
+        copy.joined = joined;
+        return copy;
+    }
+
+    /// The last term that it has saved.
+    long term() {
+        return vote.term();
+    }
+
     /// The history of its log. Without entries, it is the one that the member would begin or continue.
     SimulatedHistory history() {
         SimulatedHistory known = joined == null ? repairedIn : joined;

@@ -71,8 +71,24 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         ADD("member %d is asked to add another"),
         REMOVE("member %d is asked to remove member %d"),
         RETIRE("member %d is asked to remove member %d, which is switched off at the response"),
-        SPARE("a spare machine boots, to replace a member that is unreachable for %d ms, and starts after %d ms"),
-        DESTROY("the machine of member %d is lost"),
+        MACHINES("machines run the start sequence (list, Muster's discovery service or an etcd: %d, secret: %d)"),
+        SPARE("a new machine boots (with the name and address of the lost number %d)"),
+        DESTROY("machine %d is lost"),
+        CRASH_AT_STEP("machine %d is to lose its power after step %d from now of its start sequence"),
+        READDRESS("machine %d is switched off and gets a new address"),
+        SWAP_ADDRESSES("machine %d and machine %d are switched off and swap their addresses"),
+        IMAGE("an image is taken of the disk of machine %d"),
+        ROLL_BACK("machine %d is switched off and rolled back to its image"),
+        BOOT_IMAGE("the image of machine %d boots on another machine"),
+        READD("a script removes the member on machine %d, adds it again and restarts it"),
+        REFUSE_TLS("the certificate of machine %d is refused"),
+        DISCOVERY_DOWN("the discovery service is down"),
+        DISCOVERY_UP("the discovery service is up"),
+        DISCOVERY_EMPTY("the discovery service loses its data"),
+        DISCOVERY_BACKUP("the discovery service is backed up"),
+        DISCOVERY_RESTORE("the discovery service is restored from its backup"),
+        SEIZE_TOKEN("the discovery service loses its data, and another cluster takes the token"),
+        DOCTOR("doctor examines machine %d, and if it finds no problems, voter number %d is lost"),
         LAG("each task for v3 takes up to %d ms"),
         LATENCY("each message takes up to %d ms"),
         FORCE("each force takes up to %d ms");
@@ -108,7 +124,7 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
 
     /// Whether its first number stands for the leader.
     boolean namesLeader() {
-        return kind.text.matches("[^%]*member %d.*") && number(0) == LEADER;
+        return kind.text.matches("[^%]*(member|machine) %d.*") && number(0) == LEADER;
     }
 
     Move withFirst(int number) {

@@ -12,6 +12,7 @@ import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.TypeCheckInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDesc;
+import java.lang.constant.MethodTypeDesc;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -39,6 +40,13 @@ record Mutation(String type, String method, MethodTransform change) {
             }
             body.return_(kind);
         });
+    }
+
+    /// The method returns an empty `Optional`.
+    static Mutation returnsEmpty(String type, String method) {
+        ClassDesc optional = ClassDesc.of("java.util.Optional");
+        return body(type, method, code -> code.invokestatic(optional, "empty", MethodTypeDesc.of(optional))
+                .areturn());
     }
 
     /// The method has this body instead.

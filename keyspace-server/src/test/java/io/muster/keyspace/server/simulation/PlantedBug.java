@@ -192,7 +192,8 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     PlantedRepairBugs.all(),
                     PlantedDrillBugs.all(),
                     PlantedVersionBugs.all(),
-                    PlantedHealingBugs.all())
+                    PlantedHealingBugs.all(),
+                    PlantedStartBugs.all())
             .flatMap(List::stream)
             .toList();
 

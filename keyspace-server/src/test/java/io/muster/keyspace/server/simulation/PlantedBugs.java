@@ -7,13 +7,14 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Tells how long each planted bug hides.
 ///
 /// @param limit for each of them
 /// @param saveTo the directory for the shortest scenarios; empty to save none
-record PlantedBugs(Duration limit, String saveTo) {
+record PlantedBugs(Duration limit, String saveTo, LongFunction<Schedule> generator) {
     /// @param names separated by commas, or `all`
     static List<PlantedBug> named(String names) {
         List<String> known = PlantedBug.ALL.stream().map(PlantedBug::name).toList();
@@ -46,7 +47,7 @@ record PlantedBugs(Duration limit, String saveTo) {
         long seed = 0;
         while (found == null && System.nanoTime() - begin < limit.toNanos()) {
             seed++;
-            Schedule schedule = ScheduleGenerator.generate(seed, 0);
+            Schedule schedule = generator.apply(seed);
             String violation = program.apply(schedule);
             found = violation == null ? null : new Search.Found(schedule, violation);
         }

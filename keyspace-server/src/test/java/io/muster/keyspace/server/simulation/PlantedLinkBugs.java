@@ -2,9 +2,6 @@ package io.muster.keyspace.server.simulation;
 
 import static io.muster.keyspace.server.simulation.PlantedBug.bug;
 
-import java.lang.classfile.CodeBuilder;
-import java.lang.constant.ClassDesc;
-import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 
 /// The planted bugs in the use of connections and addresses.
@@ -28,7 +25,7 @@ final class PlantedLinkBugs {
                 bug(
                         "unchecked-move",
                         "A copy of a disk moves to its own address while the original runs.",
-                        Mutation.body("member.peer.AddressSurvey", "rival", PlantedLinkBugs::returnEmpty),
+                        Mutation.returnsEmpty("member.peer.AddressSurvey", "rival"),
                         Mutation.returns("member.peer.AddressSurvey", "isUnrivalled", 1)),
                 bug(
                         "returning-disk",
@@ -42,10 +39,5 @@ final class PlantedLinkBugs {
                         "uncommitted-move",
                         "A moved member takes part, but never corrects its peer URL.",
                         Mutation.returns("member.peer.OwnMove", "mayReplace", 0)));
-    }
-
-    private static void returnEmpty(CodeBuilder code) {
-        ClassDesc optional = ClassDesc.of("java.util.Optional");
-        code.invokestatic(optional, "empty", MethodTypeDesc.of(optional)).areturn();
     }
 }

@@ -47,6 +47,17 @@ final class Recovery {
         startAll();
         SimulatedHistory first = world.histories().all().getFirst();
         SimulatedHistory kept = world.histories().all().size() == 1 && first.keepsQuorum() ? first : repair();
+        converge(kept);
+    }
+
+    /// For a cluster that has healed itself. Only its voters are left.
+    void confirm(SimulatedHistory healed) {
+        Set<Long> voters = Set.copyOf(healed.voters());
+        inUse = member -> voters.contains(member.id());
+        converge(healed);
+    }
+
+    private void converge(SimulatedHistory kept) {
         await("the members do not agree", () -> agree(kept, members(kept)));
         if (members(kept).stream().anyMatch(SimulatedMember::awaitsRestart)) {
             members(kept).forEach(this::upgrade);
@@ -208,7 +219,7 @@ final class Recovery {
 
     private List<SimulatedMember> members(SimulatedHistory history) {
         return world.members().stream()
-                .filter(member -> isMember(history, member))
+                .filter(member -> isMember(history, member) && inUse.test(member))
                 .toList();
     }
 
@@ -249,7 +260,9 @@ final class Recovery {
     private boolean isRaisedIfPossible(SimulatedHistory history) {
         StoreImage image = history.log().image();
         return image.cluster().version() == ClusterRecord.LATEST_VERSION
-                || image.members().present().keySet().stream().anyMatch(id -> world.member(id) == null);
+                || image.members().present().keySet().stream()
+                        .map(world::member)
+                        .anyMatch(member -> member == null || !inUse.test(member));
     }
 
     private void upgrade(SimulatedMember member) {

@@ -70,8 +70,6 @@ final class ScheduleGenerator {
             generator.drill();
         } else if (Math.floorMod(seed, HEALING_SEEDS) == 0 && founders >= 3) {
             generator.heal();
-            generator.moves.addAll(LinkMoves.duringHealing(generator.random, founders));
-            generator.expectWrites();
         } else if (Math.floorMod(seed, LAG_SEEDS) == 0 && founders >= 3) {
             generator.lag();
         } else {
@@ -79,6 +77,15 @@ final class ScheduleGenerator {
             generator.expectWrites();
         }
         return new Schedule(seed, founders, generator.moves);
+    }
+
+    /// A schedule whose machines run the start sequence.
+    ///
+    /// @param members the target size; 0 for three or five
+    static Schedule withMachines(long seed, int members) {
+        ScheduleGenerator generator = new ScheduleGenerator(seed, members != 0 ? members : seed % 3 == 0 ? 5 : 3);
+        generator.heal();
+        return new Schedule(seed, generator.members, generator.moves);
     }
 
     // A check lets the cluster recover before the next fault, so half of the schedules have none until the end.
@@ -122,7 +129,9 @@ final class ScheduleGenerator {
         if (random.nextInt(4) == 0) {
             useV3(millis);
         }
-        moves.addAll(SpareMachines.moves(random, members, millis));
+        moves.addAll(MachineMoves.generate(random, members, millis));
+        moves.addAll(LinkMoves.duringHealing(random, members));
+        expectWrites();
     }
 
     private void fill() {

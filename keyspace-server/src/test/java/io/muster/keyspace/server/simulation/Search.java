@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the schedules of one seed after the other, several at once, until something is wrong or time is up.
@@ -18,6 +19,7 @@ final class Search {
 
     private final Consumer<String> out;
     private final long begin = System.nanoTime();
+    private final Coverage coverage = new Coverage();
     private long nextLine = begin + LINE_NANOS;
     private long schedules;
     private long steps;
@@ -45,7 +47,7 @@ final class Search {
     ///
     /// @return what was wrong, and how to see it again; null when nothing was
     static @Nullable String failure(long firstSeed, Duration limit, Consumer<String> out) {
-        Found found = new Search(out).run(firstSeed, 0, limit);
+        Found found = new Search(out).run(firstSeed, seed -> ScheduleGenerator.generate(seed, 0), limit);
         return found == null
                 ? null
                 : found.violation() + "\nTo see it again: ./muster simulate --seed "
@@ -54,10 +56,9 @@ final class Search {
 
     /// Runs schedules on all processors until one fails, or time is up. Each of them runs in one thread.
     ///
-    /// @param members the number of founders; 0 to try one to five
     /// @return null when nothing was wrong
     @Nullable
-    Found run(long firstSeed, int members, Duration limit) {
+    Found run(long firstSeed, LongFunction<Schedule> generator, Duration limit) {
         AtomicLong seed = new AtomicLong(firstSeed);
         int processors = Runtime.getRuntime().availableProcessors();
         try (ExecutorService workers = Executors.newFixedThreadPool(processors)) {
@@ -65,7 +66,7 @@ final class Search {
             for (int i = 0; i < processors; i++) {
                 searches.add(workers.submit(() -> {
                     while (goesOn(limit)) {
-                        Schedule schedule = ScheduleGenerator.generate(seed.getAndIncrement(), members);
+                        Schedule schedule = generator.apply(seed.getAndIncrement());
                         count(schedule, Simulation.run(schedule));
                     }
                 }));
@@ -91,6 +92,7 @@ final class Search {
             slowestSeed = schedule.seed();
         }
         availability = availability.plus(result.availability());
+        coverage.add(result.coverage());
         if (result.violation() != null && found == null) {
             found = new Found(schedule, result.violation());
         }
@@ -103,6 +105,7 @@ final class Search {
     private synchronized @Nullable Found end() {
         tell();
         out.accept(availability + " (seed " + slowestSeed + ")");
+        out.accept(coverage.toString());
         return found;
     }
 

@@ -11,13 +11,14 @@ import java.util.concurrent.ThreadLocalRandom;
 /// The program behind `./muster simulate`.
 public final class Simulate {
     private static final String USAGE = """
-            usage: ./muster simulate [--seed S] [--minutes M] [--members N]
+            usage: ./muster simulate [--seed S] [--minutes M] [--members N] [--only machines]
                    ./muster simulate --scenario FILE
                    ./muster simulate --plant BUG,...|all [--minutes M] [--save DIRECTORY]
 
               --seed S         the first schedule; without it, another one each time
               --minutes M      how long to try one schedule after the other (2)
               --members N      founders of the cluster; without it, one to five in turn
+              --only machines  only schedules whose machines run the start sequence
               --scenario FILE  runs one schedule and tells what happens
               --plant BUG,...  takes guards out of the program and tells how long each bug hides
               --save DIRECTORY for the shortest scenario that finds each planted bug
@@ -26,6 +27,7 @@ public final class Simulate {
     private long seed = ThreadLocalRandom.current().nextLong(1_000_000_000);
     private double minutes = 2;
     private int members;
+    private String only = "";
     private String scenario = "";
     private List<PlantedBug> planted = List.of();
     private String saveTo = "";
@@ -56,6 +58,7 @@ public final class Simulate {
                     case "--seed" -> seed = Long.parseLong(value);
                     case "--minutes" -> minutes = Double.parseDouble(value);
                     case "--members" -> members = Integer.parseInt(value);
+                    case "--only" -> only = value;
                     case "--scenario" -> scenario = value;
                     case "--plant" -> planted = PlantedBugs.named(value);
                     case "--save" -> saveTo = value;
@@ -68,18 +71,27 @@ public final class Simulate {
         if (members != 0 && (members < 1 || members > 7)) {
             throw new IllegalArgumentException("--members must be from 1 to 7");
         }
+        if (!only.isEmpty() && (!only.equals("machines") || members == 1 || members == 2)) {
+            throw new IllegalArgumentException("--only takes the value machines, and needs at least 3 members");
+        }
+    }
+
+    private Schedule generate(long number) {
+        return only.isEmpty()
+                ? ScheduleGenerator.generate(number, members)
+                : ScheduleGenerator.withMachines(number, members);
     }
 
     private boolean run() throws IOException, ReflectiveOperationException {
         Duration limit = Duration.ofMillis((long) (minutes * 60_000));
         if (!planted.isEmpty()) {
-            return new PlantedBugs(limit, saveTo).find(planted);
+            return new PlantedBugs(limit, saveTo, this::generate).find(planted);
         }
         if (!scenario.isEmpty()) {
             return tell(Schedule.parse(Files.readAllLines(Path.of(scenario))));
         }
         System.out.println("seed " + seed);
-        Search.Found found = new Search(System.out::println).run(seed, members, limit);
+        Search.Found found = new Search(System.out::println).run(seed, this::generate, limit);
         if (found == null) {
             System.out.println("0 violations");
             return true;

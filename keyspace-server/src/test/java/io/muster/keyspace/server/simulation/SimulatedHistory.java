@@ -35,12 +35,21 @@ final class SimulatedHistory {
         this.number = number;
         this.origin = origin;
         this.log = log;
-        this.voters = new TreeSet<>(world.founders());
+        this.voters = new TreeSet<>(initialMembers());
         this.committedVoters = voters;
     }
 
     Origin origin() {
         return origin;
+    }
+
+    List<Long> initialMembers() {
+        return origin.discovered().isEmpty() ? world.founders() : origin.discovered();
+    }
+
+    /// Whether it has committed a write.
+    boolean hasServed() {
+        return log.firstBatch() <= log.last();
     }
 
     CommittedLog log() {

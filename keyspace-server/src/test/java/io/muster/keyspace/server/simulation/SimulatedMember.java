@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A machine of a simulated world with the member that runs on it, or does not at the moment.
@@ -39,11 +40,12 @@ final class SimulatedMember {
     private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 
     private final World world;
-    private final List<MemberInfo> met;
     private final RandomGenerator random;
     private final SimulatedHeap heap = new SimulatedHeap(this::keyBytes);
     private final Set<SimulatedHistory> ranOnAnotherDisk = new HashSet<>();
-    private MemberInfo info;
+    private Membership membership;
+    // Null if the world starts the member directly.
+    private @Nullable SimulatedMachine host;
     private MemberData data;
     private @Nullable SimulatedProcess process;
     private @Nullable Running running;
@@ -63,26 +65,72 @@ final class SimulatedMember {
     /// @param member the program
     private record Running(Member member, LogProbe log) {}
 
+    /// A member's disk at one instant.
+    record Image(SimulatedMember owner, MemberData data) {}
+
     /// @param met the members when it was added
     SimulatedMember(World world, MemberInfo info, List<MemberInfo> met, RandomGenerator random) {
+        this(world, new Membership(CLUSTER, info, met, world.founders()), null, random);
+    }
+
+    SimulatedMember(World world, Membership membership, @Nullable SimulatedMachine host, RandomGenerator random) {
         this.world = world;
-        this.info = info;
-        this.met = met;
+        this.membership = membership;
+        this.host = host;
         this.random = random;
         this.data = newData();
     }
 
+    /// Moves to the empty disk of a machine that starts under its ID.
+    void reinstall(SimulatedMachine other, Membership found) {
+        host = other;
+        membership = found;
+        loseDisk();
+    }
+
+    /// The number of its machine, which network faults name.
+    long machine() {
+        return host == null ? id() : host.number();
+    }
+
+    /// Whether it is known at the present address of its machine, by the log and by all running members.
+    boolean isAtListedUrl() {
+        if (host == null) {
+            return true;
+        }
+        List<String> urls = List.of(host.peerUrl());
+        return Stream.concat(
+                                history().log().image().members().member(id()).stream(),
+                                world.members().stream()
+                                        .filter(other ->
+                                                other.isRunning() && !history().isRemoved(other.id()))
+                                        .flatMap(other -> other.member().members().stream()))
+                        .allMatch(listed ->
+                                listed.id() != id() || listed.peerUrls().equals(urls))
+                && !(isRunning() && member().addresses().moved());
+    }
+
+    Image image() {
+        return new Image(this, new MemberData(data));
+    }
+
+    /// Replaces its disk by an earlier image, while it is off.
+    void rollBack(Image image) {
+        data = new MemberData(image.data());
+        left = false;
+    }
+
     long id() {
-        return info.id();
+        return membership.self().id();
     }
 
     MemberInfo info() {
-        return info;
+        return membership.self();
     }
 
     /// Gives its machine and its flags other URLs, while it is off.
     void moveTo(MemberInfo moved) {
-        info = moved;
+        membership = new Membership(CLUSTER, moved, membership.members(), membership.founders());
         world.network().place(id(), moved.peerUrls().getFirst());
     }
 
@@ -133,7 +181,17 @@ final class SimulatedMember {
 
     /// Starts the program, unless it runs already. It may end before it is ready.
     void start() {
-        start(false);
+        if (host == null) {
+            start(false);
+        } else {
+            host.switchOn();
+        }
+    }
+
+    /// Runs it in the process of its machine, whose start sequence has ended.
+    void launch(SimulatedProcess started, Membership found) {
+        membership = found;
+        run(started, false);
     }
 
     /// Starts the program with `--force-new-cluster`.
@@ -145,16 +203,18 @@ final class SimulatedMember {
     }
 
     private void start(boolean forced) {
-        if (process != null) {
-            return;
+        if (process == null) {
+            run(new SimulatedProcess(world.timeline(), random, this::check), forced);
         }
+    }
+
+    private void run(SimulatedProcess started, boolean forced) {
         mostSupported = Math.max(mostSupported, maxVersion);
         startedWith = maxVersion;
         highestIndexAtStart = world.histories().all().stream()
                 .mapToLong(each -> each.log().highestIndex())
                 .max()
                 .orElse(0);
-        SimulatedProcess started = new SimulatedProcess(world.timeline(), random, this::check);
         process = started;
         // The previous process has lost its unflushed writes.
         data.crashV3(random);
@@ -167,7 +227,10 @@ final class SimulatedMember {
                 MemberData.SEGMENTS,
                 world.sizes().engine(),
                 heap,
-                world.network().of(started, id(), id(), info.peerUrls().getFirst()),
+                host == null
+                        ? world.network()
+                                .of(started, id(), id(), info().peerUrls().getFirst())
+                        : host.network(started),
                 line -> halted(started, line));
         try {
             Member member = Member.startRepairable(settings(forced), machine, new CompositeMeterRegistry());
@@ -300,7 +363,7 @@ final class SimulatedMember {
     /// Replaces its data with that of a snapshot file.
     void restore(SavedState file) {
         loseDisk();
-        data.restore(new MemberIdentity(CLUSTER, id(), met, world.founders()), file);
+        data.restore(new MemberIdentity(CLUSTER, id(), membership.members(), world.founders()), file);
     }
 
     /// Sets `--max-cluster-version` for its next start.
@@ -422,13 +485,18 @@ final class SimulatedMember {
     }
 
     private MemberSettings settings(boolean forced) {
-        return settings(info, forced).withNamedPeers();
+        return settings(membership, forced).withNamedPeers();
     }
 
     /// Its settings, with the URLs of `self`.
     MemberSettings settings(MemberInfo self, boolean forced) {
+        return settings(new Membership(CLUSTER, self, membership.members(), membership.founders()), forced);
+    }
+
+    /// Its settings, with another identity.
+    MemberSettings settings(Membership identity, boolean forced) {
         return new MemberSettings(
-                new Membership(CLUSTER, self, met, world.founders()),
+                identity,
                 new DataSettings(data.directory(), null, Retention.DEFAULT, 1),
                 new RaftSettings(
                         Duration.ofMillis(100),
@@ -444,7 +512,8 @@ final class SimulatedMember {
     }
 
     private MemberData newData() {
-        return new MemberData(world, id(), () -> running == null ? null : running.log(), () -> {
+        Origin empty = host == null ? Origin.EMPTY : Origin.ofBootstrap(membership.founders());
+        return new MemberData(world, id(), empty, () -> running == null ? null : running.log(), () -> {
             if (process != null) {
                 process.spend(random.nextInt(usualForceNanos) + forceNanos);
             }
@@ -471,6 +540,9 @@ final class SimulatedMember {
             if (process == halting) {
                 end(halting);
                 data.disk().restart(random);
+                if (host != null) {
+                    host.exit(1, line);
+                }
             }
         });
     }
@@ -490,8 +562,12 @@ final class SimulatedMember {
     private void leave(SimulatedProcess removed) {
         if (process == removed) {
             world.tell("member " + id() + " leaves, for it was removed");
+            boolean hadData = running == null || running.member().status().index() > 0;
             left = true;
             end(removed);
+            if (host != null) {
+                host.memberRemoved(hadData);
+            }
         }
     }
 
@@ -505,8 +581,8 @@ final class SimulatedMember {
         }
     }
 
-    // Called after each of its tasks.
-    private void check() {
+    /// Called after each of its tasks.
+    void check() {
         if (running != null) {
             data.record().compare(running.log());
             if (data.record().isBound()) {

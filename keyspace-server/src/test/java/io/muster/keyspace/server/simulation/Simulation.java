@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,8 @@ final class Simulation {
     private final World world;
     private final Operator operator;
     private final NarrowLinks links;
-    private final SpareMachines spares;
+    private final Optional<Machines> machines;
+    private final Optional<MachineFaults> faults;
     private final Availability availability;
     private int writes;
     private long burstEntries;
@@ -35,10 +37,15 @@ final class Simulation {
 
     private Simulation(Schedule schedule) {
         this.schedule = schedule;
-        this.world = new World(schedule.seed(), schedule.members(), story);
+        Optional<Move> userData = schedule.moves().stream()
+                .filter(move -> move.kind() == Move.Kind.MACHINES)
+                .findFirst();
+        this.world = new World(schedule.seed(), userData.isPresent() ? 0 : schedule.members(), story);
         this.operator = new Operator(world);
         this.links = new NarrowLinks(world, schedule);
-        this.spares = new SpareMachines(world);
+        this.machines = userData.map(move -> new Machines(
+                world, schedule.members(), List.of(Machines.Source.values()).get(move.number(0)), move.number(1) == 1));
+        this.faults = machines.map(all -> new MachineFaults(world, all));
         this.availability = new Availability(world);
     }
 
@@ -53,6 +60,7 @@ final class Simulation {
             long steps,
             long acknowledged,
             Availability.Figures availability,
+            Coverage coverage,
             List<String> story) {}
 
     static Result run(Schedule schedule) {
@@ -70,6 +78,7 @@ final class Simulation {
                 simulation.world.clients().acknowledged()
                         + simulation.world.v3().acknowledged(),
                 simulation.availability.figures(),
+                simulation.world.coverage(),
                 simulation.story.lines());
     }
 
@@ -83,17 +92,25 @@ final class Simulation {
                 schedule.moves().stream().collect(Collectors.partitioningBy(Simulation::precedesStart));
         moves.getOrDefault(true, List.of()).forEach(this::perform);
         world.members().forEach(SimulatedMember::start);
+        machines.ifPresent(all -> all.all().forEach(SimulatedMachine::switchOn));
         for (Move planned : moves.getOrDefault(false, List.of())) {
             Move move = planned.later(delayMillis);
             world.runUntil(TimeUnit.MILLISECONDS.toNanos(move.millis()));
+            if (machines.filter(all -> all.checks().isExcused()).isPresent()) {
+                return;
+            }
             if (move.namesLeader()) {
-                world.leader().ifPresent(leader -> perform(move.withFirst((int) leader.id())));
+                world.leader().ifPresent(leader -> perform(move.withFirst((int) leader.machine())));
             } else {
                 perform(move);
             }
             world.check();
         }
-        spares.awaitHealing();
+        if (machines.isPresent()) {
+            faults.orElseThrow().end();
+            new HealingWait(world, machines.get()).afterFaults().ifPresent(new Recovery(world, operator)::confirm);
+            return;
+        }
         new Recovery(world, operator).run();
         if (drill != null) {
             drill.awaitEnd();
@@ -108,9 +125,14 @@ final class Simulation {
     }
 
     private void perform(Move move) {
+        long before = world.timeline().nanos();
+        if (faults.isPresent() && faults.get().perform(move)) {
+            delayMillis += TimeUnit.NANOSECONDS.toMillis(world.timeline().nanos() - before);
+            return;
+        }
         switch (move.kind()) {
             case WRITE, BURST, LARGE, READ, USER, BACKUP, CALL, WATCH, STOP, PAUSE -> {
-                SimulatedMember member = world.member(move.number(0));
+                SimulatedMember member = world.onMachine(move.number(0));
                 if (member != null && member.isRunning()) {
                     ask(member, move);
                 }
@@ -128,26 +150,26 @@ final class Simulation {
                     RESTORE,
                     FORCE_NEW_CLUSTER,
                     CONFIRM_NEW -> {
-                SimulatedMember member = world.member(move.number(0));
+                SimulatedMember member = world.onMachine(move.number(0));
                 if (member != null) {
                     operator.perform(move, member);
                 }
             }
             case KILL, POWER, VERSION, START, KILL_AT_FORCE, FAIL_AT_FORCE, SLOW, HEAP, CLOCK -> {
-                SimulatedMember member = world.member(move.number(0));
+                SimulatedMember member = world.onMachine(move.number(0));
                 if (member != null) {
                     treat(member, move);
                 }
             }
             case DRILL -> {
-                SimulatedMember member = world.member(move.number(0));
+                SimulatedMember member = world.onMachine(move.number(0));
                 if (member != null && drill == null && Drill.isPossible(member)) {
                     tell(move);
                     drill = Drill.begin(world, member, move.number(1), move.number(2));
                 }
             }
             case STALL_V3 -> {
-                SimulatedMember member = world.member(move.number(0));
+                SimulatedMember member = world.onMachine(move.number(0));
                 if (member != null && member.isRunning()) {
                     tell(move);
                     member.process().stallV3(TimeUnit.MILLISECONDS.toNanos(move.number(1)));
@@ -167,23 +189,30 @@ final class Simulation {
                 tell(move);
                 isolate(move.number(0), move.number(1));
             }
-            case SPARE -> {
-                tell(move);
-                spares.boot(move.number(0), move.number(1));
-            }
-            case DESTROY -> {
-                SimulatedMember member = world.member(move.number(0));
-                if (member != null && spares.destroy(member)) {
-                    tell(move);
-                }
-            }
+            case MACHINES -> tell(move);
+            case SPARE,
+                    DESTROY,
+                    CRASH_AT_STEP,
+                    READDRESS,
+                    SWAP_ADDRESSES,
+                    IMAGE,
+                    ROLL_BACK,
+                    BOOT_IMAGE,
+                    READD,
+                    REFUSE_TLS,
+                    DISCOVERY_DOWN,
+                    DISCOVERY_UP,
+                    DISCOVERY_EMPTY,
+                    DISCOVERY_BACKUP,
+                    DISCOVERY_RESTORE,
+                    SEIZE_TOKEN,
+                    DOCTOR -> throw new IllegalArgumentException("'" + move + "' needs the move machines");
             case BLACKOUT -> {
                 tell(move);
                 world.members().forEach(SimulatedMember::losePower);
             }
             case CUT -> {
                 tell(move);
-                spares.networkIsCut(true);
                 world.network().cut(move.number(0), move.number(1));
             }
             case CLOSE_PORT -> {
@@ -223,7 +252,6 @@ final class Simulation {
             }
             case HEAL -> {
                 tell(move);
-                spares.networkIsCut(false);
                 world.network().heal();
             }
         }
@@ -231,15 +259,14 @@ final class Simulation {
 
     private void isolate(long first, int more) {
         List<Long> others = new ArrayList<>();
-        world.members().stream()
-                .map(SimulatedMember::id)
+        machines.map(all -> all.all().stream().map(SimulatedMachine::number))
+                .orElseGet(() -> world.members().stream().map(SimulatedMember::id))
                 .filter(id -> id != first)
                 .forEach(others::add);
         List<Long> isolated = new ArrayList<>(List.of(first));
         while (isolated.size() <= more && !others.isEmpty()) {
             isolated.add(others.removeFirst());
         }
-        spares.networkIsCut(true);
         for (long inside : isolated) {
             for (long outside : others) {
                 world.network().cut(inside, outside);
@@ -289,7 +316,7 @@ final class Simulation {
                 member.supportUpTo(move.number(1));
             }
             case START -> {
-                if (!member.isUp() && !member.hasLeft() && !spares.isLost(member.id())) {
+                if (!member.isUp() && !member.hasLeft()) {
                     tell(move);
                     member.start();
                 }

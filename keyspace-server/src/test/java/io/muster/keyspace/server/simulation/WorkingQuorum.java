@@ -51,7 +51,7 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
         List<SimulatedMember> intact = world.members().stream()
                 .filter(member -> isIntact(member, history) || onlyFollows(member, history))
                 // On a narrow link, time depends on the queued bytes and not on round trips. `NarrowLinks` checks that.
-                .filter(member -> !world.network().isThrottled(member.id()))
+                .filter(member -> !world.network().isThrottled(member.machine()))
                 .toList();
         List<Set<Long>> groups = groups(world, history);
         List<SimulatedMember> largest = List.of();
@@ -111,6 +111,8 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
                 && member.history() == history
                 && !member.isStalled(STALL_NANOS)
                 && !member.heap().isLimited()
+                // The search through a token takes the pauses of its job. `HealingWait` checks that it ends.
+                && member.isAtListedUrl()
                 && !data.isLogSpoiled()
                 // A removed member may stop at any time, and one below the cluster version must.
                 && !history.isRemoved(member.id())
@@ -149,8 +151,9 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
         for (SimulatedMember one : members) {
             for (SimulatedMember other : members) {
                 if (one.id() < other.id()
-                        && !(world.network().canConnect(one.id(), other.id())
-                                && world.network().roundTripNanos(one.id(), other.id(), 0) <= ROUND_TRIP_NANOS_MAX)) {
+                        && !(world.network().canConnect(one.machine(), other.machine())
+                                && world.network().roundTripNanos(one.machine(), other.machine(), 0)
+                                        <= ROUND_TRIP_NANOS_MAX)) {
                     return false;
                 }
                 if (one != other && !world.addresses().mayFind(one, other)) {

@@ -5,6 +5,7 @@ import io.muster.consensus.Promise;
 import io.muster.host.loop.Timeline;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.MemberProbe;
+import io.muster.member.cluster.Membership;
 import io.muster.member.peer.SimulatedNetwork;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -32,9 +33,11 @@ final class World {
     private final V3Clients v3 = new V3Clients(this);
     private final Clones clones = new Clones(this);
     private final AddressChanges addresses = new AddressChanges(this);
+    private final Coverage coverage = new Coverage();
     private MemberSizes sizes = MemberSizes.TINY;
     private @Nullable String found;
 
+    /// @param size the number of initial members; 0 if machines find them
     World(long seed, int size, Story story) {
         this.seed = seed;
         this.story = story;
@@ -83,6 +86,10 @@ final class World {
         return addresses;
     }
 
+    Coverage coverage() {
+        return coverage;
+    }
+
     Clones clones() {
         return clones;
     }
@@ -125,6 +132,34 @@ final class World {
         return joined;
     }
 
+    /// The member that a machine begins on an empty disk.
+    SimulatedMember install(SimulatedMachine machine, Membership membership) {
+        SimulatedMember earlier = members.get(membership.self().id());
+        if (earlier != null) {
+            earlier.reinstall(machine, membership);
+            return earlier;
+        }
+        var member = new SimulatedMember(
+                this, membership, machine, random(membership.self().id()));
+        members.put(member.id(), member);
+        story.abbreviate(
+                member.id(), machine.name() + "/" + member.info().hexId().substring(0, 4));
+        return member;
+    }
+
+    /// The member on a machine; null if there is none.
+    @Nullable
+    SimulatedMember onMachine(long machine) {
+        SimulatedMember found = null;
+        for (SimulatedMember member : members.values()) {
+            // A machine may have held another member before.
+            if (member.machine() == machine && (found == null || member.isUp())) {
+                found = member;
+            }
+        }
+        return found;
+    }
+
     static MemberInfo info(long id) {
         return new MemberInfo(id, "m" + id, List.of("http://m" + id + ":2380"), List.of("http://m" + id + ":2379"));
     }
@@ -151,8 +186,8 @@ final class World {
         }
     }
 
-    private void promised(long member, ByteBuffer frame) {
-        SimulatedMember promising = members.get(member);
+    private void promised(long machine, ByteBuffer frame) {
+        SimulatedMember promising = onMachine(machine);
         Promise promise = Promise.in(frame);
         if (promising != null && promise != null) {
             promising.promised(promise);

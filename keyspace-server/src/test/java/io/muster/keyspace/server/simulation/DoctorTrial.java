@@ -1,0 +1,108 @@
+package io.muster.keyspace.server.simulation;
+
+import io.muster.keyspace.Command;
+import io.muster.keyspace.Event;
+import io.muster.keyspace.Key;
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.server.simulation.Coverage.Item;
+import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.member.doctor.Examination;
+import io.muster.member.doctor.Examiner;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Takes `doctor` at its word. The schedule stands still meanwhile, so its faults stay in place.
+record DoctorTrial(World world, Machines machines) {
+    // A connection that loses its packets looks like a slow one until its timeout.
+    private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(4);
+    // As in `Availability`, with all the repeated elections that it allows.
+    private static final long WRITE_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long REPORT_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final Key KEY = Key.of("/promised");
+
+    /// Destroys a voter if there are no problems. The cluster must then serve, and replace it.
+    void testPromise(SimulatedMachine examined, int voter, long lastNetworkFaultNanos) {
+        world.runUntil(lastNetworkFaultNanos + NOTICE_NANOS);
+        // Any further fault would be a second loss.
+        machines.all().forEach(machine -> machine.crashAfter(0));
+        Optional<Examination> examination = examined.member().flatMap(this::examine);
+        if (examination.isEmpty() || machines.all().stream().anyMatch(SimulatedMachine::isScripted)) {
+            return;
+        }
+        if (!examination.get().givesPromise()) {
+            world.tell("doctor finds "
+                    + examination.get().findings().stream()
+                            .map(Problem::problem)
+                            .toList());
+            world.coverage().count(Item.NO_PROMISE);
+            return;
+        }
+        List<Long> voters = examination.get().voters().stream().sorted().toList();
+        long lost = voters.get(voter % voters.size());
+        world.tell("doctor finds no problems, so member " + lost + " is destroyed");
+        world.coverage().count(Item.PROMISE);
+        machines.copies().forEach(SimulatedMachine::destroy);
+        machines.holding(lost).ifPresent(SimulatedMachine::destroy);
+        expectWrite();
+        new HealingWait(world, machines).asPromised();
+    }
+
+    /// While another cluster holds the token, a cluster with a leader must report that by itself.
+    void expectForeignToken() {
+        long begin = world.timeline().nanos();
+        long led = 0;
+        while (led < REPORT_NANOS) {
+            long before = world.timeline().nanos();
+            Optional<Examination> examination = world.leader().flatMap(this::examine);
+            if (examination.stream().flatMap(found -> found.findings().stream()).anyMatch(problem -> problem.check()
+                    .equals(BackgroundJob.TOKEN.check()))) {
+                world.coverage().count(Item.REPORTED_TOKEN);
+                return;
+            }
+            world.runUntil(world.timeline().nanos() + 8 * STEP_NANOS);
+            if (examination.isPresent()) {
+                led += world.timeline().nanos() - before;
+            } else if (world.timeline().nanos() - begin - led > WRITE_NANOS) {
+                return;
+            }
+        }
+        throw new Violation("another cluster holds the token, and doctor does not report it");
+    }
+
+    private Optional<Examination> examine(SimulatedMember member) {
+        if (!member.isRunning() || member.process().isPaused()) {
+            return Optional.empty();
+        }
+        var process = member.process();
+        CompletableFuture<Examination> result = new Examiner(member.member(), process).examine();
+        while (!result.isDone() && !process.isEnded()) {
+            var _ = world.timeline().runNext(Long.MAX_VALUE);
+        }
+        return result.isDone() ? Optional.of(result.join()) : Optional.empty();
+    }
+
+    private void expectWrite() {
+        long limit = world.timeline().nanos() + WRITE_NANOS;
+        var acknowledged = new CompletableFuture<Event>();
+        while (!acknowledged.isDone()) {
+            if (world.timeline().nanos() > limit) {
+                throw new Violation(
+                        "doctor found no problems, but the cluster commits no write after the loss of one machine");
+            }
+            for (SimulatedMember member : List.copyOf(world.members())) {
+                if (member.isRunning()) {
+                    var command = new Command.Set(KEY, false, "p" + world.v3().now(), null, false);
+                    var _ = world.clients().write(member, command, 0).thenAccept(outcome -> {
+                        if (outcome instanceof Event event) {
+                            acknowledged.complete(event);
+                        }
+                    });
+                }
+            }
+            world.runUntil(world.timeline().nanos() + STEP_NANOS);
+        }
+    }
+}

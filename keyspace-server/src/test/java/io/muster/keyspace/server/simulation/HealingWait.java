@@ -1,0 +1,136 @@
+package io.muster.keyspace.server.simulation;
+
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.simulation.Coverage.Item;
+import io.muster.keyspace.store.StoreImage;
+import io.muster.member.cluster.InitialCluster;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/// The check that a cluster reaches its target size without a command. As an autoscaling group would, it boots a new
+/// machine only for one that is lost or has stopped for good, so that no spare hides a machine that stays out.
+record HealingWait(World world, Machines machines) {
+    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long EXCUSE_NANOS = TimeUnit.SECONDS.toNanos(45);
+    private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(4);
+
+    /// After the last fault. Empty if the faults have left the machines no way to heal.
+    Optional<SimulatedHistory> afterFaults() {
+        if (machines.discovery().isSeized()) {
+            new DoctorTrial(world, machines).expectForeignToken();
+            world.tell("the service's administrator deletes the token");
+            machines.discovery().empty();
+        }
+        long begin = world.timeline().nanos();
+        while (!isWhole()) {
+            Optional<Item> excuse = world.timeline().nanos() - begin > EXCUSE_NANOS ? excuse() : Optional.empty();
+            excuse.ifPresent(world.coverage()::count);
+            if (excuse.isPresent() || machines.checks().isExcused()) {
+                return Optional.empty();
+            }
+            step(begin, "the cluster has not healed");
+        }
+        world.coverage().count(Item.HEALED);
+        return machines.history();
+    }
+
+    /// While the faults stay in place, and without any excuse.
+    void asPromised() {
+        long begin = world.timeline().nanos();
+        if (!machines.bootSpare(0)) {
+            return;
+        }
+        while (!isWhole() && !machines.checks().isExcused()) {
+            step(begin, "doctor found no problems, but the lost machine is not replaced");
+        }
+    }
+
+    private void step(long begin, String failure) {
+        if (world.timeline().nanos() - begin > LIMIT_NANOS) {
+            throw new Violation(failure + ": " + state());
+        }
+        List<SimulatedMachine> all = machines.all();
+        if (all.stream()
+                        .filter(machine -> !machine.isLost() && !machine.hasGivenUp())
+                        .count()
+                < machines.size()) {
+            all.stream().filter(SimulatedMachine::hasGivenUp).forEach(SimulatedMachine::destroy);
+            var _ = machines.bootSpare(0);
+        }
+        world.runUntil(world.timeline().nanos() + STEP_NANOS);
+    }
+
+    private boolean isWhole() {
+        return machines.history().filter(this::isWhole).isPresent();
+    }
+
+    private boolean isWhole(SimulatedHistory history) {
+        StoreImage image = history.log().image();
+        Set<Long> listed = new HashSet<>(image.members().present().keySet());
+        // A lost newcomer has no vote. Only the next join removes it, and none is needed if its predecessor is back.
+        long newcomer = image.cluster().plan().newcomer();
+        if (machines.holding(newcomer).isEmpty()) {
+            listed.remove(newcomer);
+        }
+        return history.voters().size() >= machines.size()
+                && history.voters().equals(listed)
+                && listed.stream().allMatch(id -> machines.holding(id)
+                        .flatMap(SimulatedMachine::member)
+                        .filter(member -> member.isRunning()
+                                && member.isAtListedUrl()
+                                && member.data().holds(history))
+                        .isPresent());
+    }
+
+    private Optional<Item> excuse() {
+        Optional<SimulatedHistory> history = machines.history().filter(SimulatedHistory::hasServed);
+        boolean tokenFailed = machines.hasToken() && machines.discovery().hasForgotten();
+        // Another machine has the listed address of a lost one, so no new machine fits the list.
+        if (!machines.hasToken()
+                && machines.all().stream().filter(machine -> !machine.isLost()).count() < machines.size()) {
+            return Optional.of(Item.NO_KNOWN_ADDRESS);
+        }
+        // Only a cluster can recreate a token.
+        if (history.isEmpty() && tokenFailed) {
+            return Optional.of(Item.TOKEN_LOST_EARLY);
+        }
+        // Members announce new addresses only at a token that has their publication, and a leader restores that.
+        boolean tokenHelps = machines.hasToken()
+                && (world.leader().isPresent()
+                        || history.filter(served -> isPublished()).isPresent());
+        return tokenHelps || hasFixedPoint() ? Optional.empty() : Optional.of(Item.NO_KNOWN_ADDRESS);
+    }
+
+    private boolean isPublished() {
+        return machines.discovery().state().published().isPresent();
+    }
+
+    // Whether an initial member is still where every machine looks for it.
+    private boolean hasFixedPoint() {
+        List<MemberInfo> registered = machines.discovery()
+                .state()
+                .initial()
+                .map(InitialCluster::members)
+                .orElse(List.of());
+        return machines.all().stream().filter(machine -> !machine.isLost()).anyMatch(machine -> machine.member()
+                .map(member -> !machine.hasMoved()
+                        && member.history().initialMembers().contains(member.id())
+                        && !member.history().isRemoved(member.id()))
+                .orElseGet(() -> registered.stream()
+                        .anyMatch(entry -> entry.peerUrls().contains(machine.peerUrl())
+                                && machine.files().registrations.contains(entry.hexId()))));
+    }
+
+    private String state() {
+        return machines.history()
+                        .map(history -> "voters " + history.voters() + ", "
+                                + history.log().image().cluster().plan())
+                        .orElse("no leader has been elected")
+                + machines.all().stream()
+                        .map(machine -> "; " + machine + " " + machine.state())
+                        .reduce("", String::concat);
+    }
+}

@@ -1,0 +1,262 @@
+package io.muster.keyspace.server.simulation;
+
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.bootstrap.DiscoveryRefusal;
+import io.muster.keyspace.server.bootstrap.RegisteredPeers;
+import io.muster.keyspace.server.bootstrap.TokenReply;
+import io.muster.keyspace.server.start.AgreementReply;
+import io.muster.keyspace.server.start.AgreementState;
+import io.muster.keyspace.server.start.DnsReply;
+import io.muster.keyspace.server.start.JoinReply;
+import io.muster.keyspace.server.start.LocalData;
+import io.muster.keyspace.server.start.PublicationReply;
+import io.muster.keyspace.server.start.StartHost;
+import io.muster.keyspace.server.start.StartStep;
+import io.muster.member.cluster.InitialCluster;
+import io.muster.member.cluster.JoinProtocol.Applicant;
+import io.muster.member.cluster.JoinProtocol.JoinPlan;
+import io.muster.member.cluster.PeerProbe;
+import io.muster.member.cluster.RunningCluster;
+import io.muster.member.token.TokenFailure;
+import io.muster.member.token.TokenKey;
+import io.muster.member.token.TokenService;
+import io.muster.member.token.TokenState;
+import io.muster.member.token.TokenValue;
+import io.muster.storage.History;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The disk and the network of a [SimulatedMachine], as its start loop sees them. It decides nothing.
+record SimulatedHost(Machines machines, SimulatedMachine machine, MachineProcess process, MachineRequests requests)
+        implements StartHost {
+
+    @Override
+    public CompletableFuture<LocalData> readData() {
+        return requests.local(() -> {
+            MachineFiles files = machine.files();
+            return new LocalData(
+                    machine.data()
+                            .map(data -> new LocalData.StoredMember(data.files().identity(), false, false, false)),
+                    files.removed,
+                    Set.copyOf(files.registrations),
+                    files.agreement,
+                    files.proxy,
+                    files.proxiedUrls,
+                    files.proxiedCluster);
+        });
+    }
+
+    @Override
+    public CompletableFuture<History> readHistory() {
+        return requests.local(
+                () -> machine.data().flatMap(data -> data.files().history()).orElse(History.INHERITED));
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> checkDataDir() {
+        return requests.local(Optional::empty);
+    }
+
+    @Override
+    public CompletableFuture<Void> recordRegistration(String id) {
+        return change(() -> machine.files().registrations.add(id));
+    }
+
+    @Override
+    public CompletableFuture<Void> forgetRegistration(String id) {
+        return change(() -> machine.files().registrations.remove(id));
+    }
+
+    @Override
+    public CompletableFuture<Void> saveAgreement(AgreementState state) {
+        machine.report("saves " + state);
+        return change(() -> machine.files().agreement = Optional.of(state));
+    }
+
+    @Override
+    public CompletableFuture<Void> markRemoved() {
+        return change(() -> machine.files().removed = true);
+    }
+
+    @Override
+    public CompletableFuture<Void> setDataAside() {
+        return change(machine::setDataAside);
+    }
+
+    private CompletableFuture<Void> change(Runnable change) {
+        change.run();
+        return requests.local(() -> change).thenAccept(_ -> {});
+    }
+
+    // As in the protocol, the size and the registrations are two requests.
+    @Override
+    public CompletableFuture<TokenReply> listToken() {
+        return token().read(TokenKey.SIZE)
+                .thenCompose(size -> requests.toDiscovery(() -> {
+                    SimulatedDiscovery service = machines.discovery();
+                    return listing(
+                            size,
+                            service.through(SimulatedDiscovery.Call.LOCAL)
+                                    .read()
+                                    .join(),
+                            service.index());
+                }))
+                .exceptionally(SimulatedHost::failure);
+    }
+
+    private static TokenReply listing(TokenValue size, TokenState state, long index) {
+        if (!size.exists() || !state.size().exists()) {
+            return unknown();
+        }
+        if (size.text().equals(TokenState.CLOSED)) {
+            return new TokenReply.Unavailable("a cluster is rebuilding the token", false);
+        }
+        return new TokenReply.Listed(new RegisteredPeers(
+                Integer.parseInt(size.text()),
+                state.registrations().stream().map(SimulatedHost::entry).toList(),
+                index));
+    }
+
+    private static RegisteredPeers.Entry entry(TokenValue registration) {
+        return new RegisteredPeers.Entry(registration.key().name(), registration.text());
+    }
+
+    @Override
+    public CompletableFuture<TokenReply> register(MemberInfo self) {
+        return token().replace(TokenValue.absent(new TokenKey(self.hexId())), InitialCluster.format(self))
+                .handle((_, fault) -> fault == null ? new TokenReply.Registered() : failure(fault));
+    }
+
+    @Override
+    public CompletableFuture<TokenReply> watchToken(RegisteredPeers known, Optional<Duration> limit) {
+        CompletableFuture<Optional<TokenValue>> event = machines.discovery().watch(known.index());
+        limit.ifPresent(time -> process.scheduler().after(time.toNanos(), () -> event.complete(Optional.empty())));
+        return event.thenCompose(created -> requests.toDiscovery(
+                () -> created.filter(value -> !known.has(value.key().name()))
+                        .<TokenReply>map(value -> new TokenReply.Listed(new RegisteredPeers(
+                                known.size(),
+                                Stream.concat(known.registrations().stream(), Stream.of(entry(value)))
+                                        .toList(),
+                                value.index())))
+                        .orElseGet(TokenReply.Outdated::new)));
+    }
+
+    @Override
+    public CompletableFuture<PublicationReply> readPublication() {
+        return token().read()
+                .handle((state, fault) -> fault == null
+                        ? PublicationReply.Read.of(state)
+                        : new PublicationReply.Unavailable(
+                                TokenFailure.of(fault).reason()));
+    }
+
+    private TokenService token() {
+        return machines.discovery().through(requests::toDiscovery);
+    }
+
+    private static TokenReply failure(Throwable fault) {
+        TokenFailure failure = TokenFailure.of(fault);
+        return switch (failure.kind()) {
+            case OVERTAKEN -> new TokenReply.Exists();
+            case UNKNOWN -> unknown();
+            case UNAVAILABLE, FORBIDDEN, UNSUPPORTED -> new TokenReply.Unavailable(failure.reason(), false);
+        };
+    }
+
+    private static TokenReply unknown() {
+        return new TokenReply.Refused(
+                new DiscoveryRefusal(DiscoveryRefusal.Reason.UNKNOWN_TOKEN, "the token is unknown", "check it"));
+    }
+
+    @Override
+    public CompletableFuture<List<PeerProbe>> probe(List<String> urls) {
+        return requests.probe(urls).thenApply(probes -> {
+            PeerProbe.responding(probes).stream().findFirst().ifPresent(found -> remember(found.cluster()));
+            return probes;
+        });
+    }
+
+    // A proxy polls the members, and saves their addresses.
+    private void remember(RunningCluster cluster) {
+        MachineFiles files = machine.files();
+        if (files.proxy && (files.proxiedCluster == 0 || files.proxiedCluster == cluster.clusterId())) {
+            files.proxiedCluster = cluster.clusterId();
+            files.proxiedUrls = cluster.members().stream()
+                    .flatMap(member -> member.peerUrls().stream())
+                    .toList();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Optional<RunningCluster>> askAny(List<String> urls, boolean thorough) {
+        return requests.probe(urls).thenApply(probes -> PeerProbe.responding(probes).stream()
+                .map(PeerProbe.Responding::cluster)
+                .findFirst());
+    }
+
+    @Override
+    public CompletableFuture<List<String>> announce(AgreementReply.Waiting self) {
+        return requests.local(() -> process.announce(self));
+    }
+
+    @Override
+    public CompletableFuture<Void> withdraw() {
+        return change(process::withdraw);
+    }
+
+    @Override
+    public CompletableFuture<Map<String, AgreementReply>> askWaiting(List<String> urls) {
+        return MachineRequests.all(urls.stream()
+                        .distinct()
+                        .map(url -> requests.askWaiting(url, process.isAnnounced())
+                                .thenApply(reply -> Map.entry(url, reply)))
+                        .toList())
+                .thenApply(
+                        replies -> replies.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+    }
+
+    @Override
+    public CompletableFuture<JoinReply> planJoin(String endpoint, Applicant self, boolean grows) {
+        return requests.join(endpoint, desk -> desk.plan(self, grows).thenApply(JoinReply.Planned::new));
+    }
+
+    @Override
+    public CompletableFuture<JoinReply> commitJoin(String endpoint, Applicant self, boolean grows, JoinPlan plan) {
+        return requests.join(endpoint, desk -> desk.commit(self, grows, plan).thenApply(JoinReply.Added::new));
+    }
+
+    @Override
+    public CompletableFuture<DnsReply> lookUpDns() {
+        throw notConfigured("DNS discovery");
+    }
+
+    @Override
+    public Kubernetes kubernetes() {
+        throw notConfigured("Kubernetes");
+    }
+
+    @Override
+    public V04 v04() {
+        throw notConfigured("the protocol of etcd 0.4");
+    }
+
+    private Violation notConfigured(String source) {
+        return new Violation(machine + " uses " + source + ", which its settings do not name");
+    }
+
+    @Override
+    public void log(StartStep.Level level, String line) {
+        machine.report(line);
+    }
+
+    @Override
+    public void progress(String reason) {
+        machine.report(reason);
+    }
+}
