@@ -84,7 +84,16 @@ final class AdmissionSteps {
                             + " belong to different clusters or histories; stop the members whose data you do not need, or name only the others in --join",
                     StartFailure.REFUSED);
         }
+        // Below the cluster version of target sizes, another machine may have been given this one's place.
+        if (grows && in.settings().hasToken() && exceeds(first.getValue(), self.initialSize())) {
+            return withoutPlace.apply("the cluster has the " + self.initialSize() + " members of its token");
+        }
         return carryOut(in, new StartEffect.CommitJoin(first.getKey(), self, grows, first.getValue()));
+    }
+
+    private static boolean exceeds(JoinPlan plan, int size) {
+        return plan.replaces() == 0
+                && plan.members().stream().filter(member -> !member.learner()).count() == size;
     }
 
     /// The wait for a place.
