@@ -14,7 +14,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /// What must hold at all times among [Machines].
@@ -22,12 +24,14 @@ final class MachineChecks {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
     // A member can still apply what was sent before it fell silent.
     private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+    // A member may return between the leader's last measurement and the admission.
+    private static final long RETURN_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final World world;
     private final Machines machines;
     private final Map<Long, Long> applied = new HashMap<>();
-    // By member: when it last made progress while the network was whole.
-    private final Map<Long, Long> lastWell = new HashMap<>();
+    // By member: when it has made progress while the network was whole.
+    private final Map<Long, NavigableSet<Long>> progress = new HashMap<>();
     private final List<Admission> admissions = new ArrayList<>();
     private final Set<Long> scripted = new HashSet<>();
     private final Set<Set<Long>> lists = new HashSet<>();
@@ -64,7 +68,9 @@ final class MachineChecks {
     /// A member is about to propose this admission.
     void admits(Member via, Admission admission) {
         long old = admission.replaces();
-        long absence = world.timeline().nanos() - lastWell.getOrDefault(old, Long.MIN_VALUE / 2);
+        long now = world.timeline().nanos();
+        Long worked = progress.getOrDefault(old, new TreeSet<>()).floor(now - RETURN_NANOS);
+        long absence = worked == null ? Long.MAX_VALUE / 2 : now - worked;
         if (absence + SLACK_NANOS < TimeUnit.MILLISECONDS.toNanos(SimulatedMachine.REPLACE_AFTER_MILLIS)) {
             world.found("member " + old + " is to be replaced, but worked " + absence / 1_000_000 + " ms ago");
         }
@@ -131,7 +137,8 @@ final class MachineChecks {
         for (SimulatedMember member : world.members()) {
             Long before = applied.put(member.id(), member.applied());
             if (!cut && before != null && before > 0 && member.applied() > before) {
-                lastWell.put(member.id(), world.timeline().nanos());
+                progress.computeIfAbsent(member.id(), _ -> new TreeSet<>())
+                        .add(world.timeline().nanos());
             }
         }
         List<SimulatedHistory> serving = world.histories().all().stream()

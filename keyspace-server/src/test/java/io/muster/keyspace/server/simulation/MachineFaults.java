@@ -161,9 +161,12 @@ final class MachineFaults {
         };
     }
 
-    // A list or a script names the address of a machine without data, which otherwise rejects its flags.
+    // A list names the address of a machine without data, which otherwise rejects its flags. The flags of a script
+    // also lack the token, through which the machine would be found.
     private boolean mayMove(SimulatedMachine machine) {
-        return !machine.isScripted() && (machines.hasToken() || machine.member().isPresent());
+        return !machine.isScripted()
+                && !machine.settings().existing()
+                && (machines.hasToken() || machine.member().isPresent());
     }
 
     private boolean respondsAtListedUrl(SimulatedMachine machine) {

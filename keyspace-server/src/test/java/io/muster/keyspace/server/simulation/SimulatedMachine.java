@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ final class SimulatedMachine {
     private @Nullable SimulatedMember member;
     private @Nullable Copy copy;
     private @Nullable MachineProcess process;
-    private @Nullable InitialCluster addedTo;
+    private @Nullable Supplier<InitialCluster> addedTo;
     private String state = "has not booted";
     private int stepsUntilCrash;
     private long boots;
@@ -155,7 +156,7 @@ final class SimulatedMachine {
     }
 
     StartSettings settings() {
-        ClusterSource source = addedTo != null ? new ClusterSource.Listed(addedTo) : machines.source();
+        ClusterSource source = addedTo != null ? new ClusterSource.Listed(addedTo.get()) : machines.source();
         return new StartSettings(
                 name,
                 List.of(peerUrl()),
@@ -261,9 +262,10 @@ final class SimulatedMachine {
         end();
     }
 
-    void startAsAdded(String initialCluster) {
-        world.tell(this + " gets --initial-cluster-state=existing and --initial-cluster=" + initialCluster);
-        addedTo = InitialCluster.parse(initialCluster, Machines.CLUSTER_TOKEN);
+    /// @param members gives `--initial-cluster` for each start
+    void startAsAdded(Supplier<InitialCluster> members) {
+        world.tell(this + " gets --initial-cluster-state=existing");
+        addedTo = members;
         heldByScript = false;
         gaveUp = false;
         startAfter(0);
