@@ -198,6 +198,10 @@ public final class StoppedDir implements AutoCloseable {
             setAside(List.of(MemberDir.in(dataDir), dataDir.resolve("muster")), dataDir.resolve(backupName(now)))
                     .ifPresent(backups::addFirst);
         }
+        // --wal-dir may name the data directory itself.
+        if (backups.size() > 1 && Files.isSameFile(backups.getFirst(), backups.getLast())) {
+            backups.removeLast();
+        }
         for (Path backup : backups) {
             Files.getFileAttributeView(backup, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                     .setOwner(Files.getOwner(backup.resolveSibling(".")));
