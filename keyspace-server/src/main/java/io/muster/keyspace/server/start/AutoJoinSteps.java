@@ -34,7 +34,7 @@ final class AutoJoinSteps {
         }
         if (!settings.hasToken()) {
             InitialCluster initial = known.initial().orElseThrow();
-            if (isAwaited(in, initial, seen.members())) {
+            if (!hasApplied(in) && isAwaited(in, initial, seen.members())) {
                 return Optional.empty();
             }
             if (!settings.existing()
@@ -51,9 +51,7 @@ final class AutoJoinSteps {
     private static Optional<StartStep> withoutCluster(
             StartInput in, KnownCluster known, boolean listed, Sighting seen) {
         StartSettings settings = in.settings();
-        if (in.seen().earlier(JoinReply.Planned.class).isPresent()
-                || in.seen().earlier(JoinReply.Declined.class).isPresent()) {
-            // The cluster has run during this start, so it needs no bootstrap.
+        if (hasApplied(in)) {
             return Optional.of(awaitMembers(seen));
         }
         if (listed && settings.hasToken() && known.initialMembers().stream().noneMatch(settings::sharesUrlWith)) {
@@ -71,6 +69,13 @@ final class AutoJoinSteps {
             in.report(StartStep.Level.INFO, "--join=auto found no running cluster " + seen.describe());
         }
         return Optional.empty();
+    }
+
+    /// Whether this start has asked a running cluster for a place. It then neither registers nor begins as an
+    /// initial member, even if the members that showed why fall silent.
+    static boolean hasApplied(StartInput in) {
+        return in.seen().earlier(JoinReply.Planned.class).isPresent()
+                || in.seen().earlier(JoinReply.Declined.class).isPresent();
     }
 
     /// The wait for a cluster that is known to exist.

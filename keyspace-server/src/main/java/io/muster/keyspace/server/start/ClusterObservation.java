@@ -46,7 +46,14 @@ public final class ClusterObservation {
 
     ClusterObservation inNewRound(long nowNanos, long newRandom) {
         Map<Class<?>, Result> latest = new HashMap<>(past.results());
-        results.values().forEach(result -> latest.put(result.value().getClass(), result));
+        for (Result result : results.values()) {
+            // A service that has lost a publication does not undo its cluster.
+            if (!(result.value() instanceof PublicationReply.Read read
+                            && read.cluster().isEmpty())
+                    || publication().isEmpty()) {
+                latest.put(result.value().getClass(), result);
+            }
+        }
         return new ClusterObservation(
                 nowNanos,
                 newRandom,
@@ -101,6 +108,12 @@ public final class ClusterObservation {
     boolean isRecent(Class<?> type, Duration limit) {
         Result result = past.results().get(type);
         return result != null && nanos - result.nanos() < limit.toNanos();
+    }
+
+    /// The latest publication that an earlier round has found.
+    Optional<PublicationReply.Read> publication() {
+        return earlier(PublicationReply.Read.class)
+                .filter(read -> read.cluster().isPresent());
     }
 
     /// Whether all waits of at least this period have had this cause.

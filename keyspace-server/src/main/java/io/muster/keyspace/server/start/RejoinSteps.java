@@ -10,6 +10,7 @@ import io.muster.storage.MemberIdentity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// A member with data that a script has removed and added again, and starts with
@@ -35,9 +36,10 @@ final class RejoinSteps {
                 StartInput.peerUrls(own.members().stream()
                         .filter(member -> member.id() != own.memberId())
                         .toList())));
-        Optional<RunningCluster> first =
-                urls.isEmpty() ? Optional.empty() : in.need(new StartQuery.AskAnyPeer(urls, true));
-        if (first.isEmpty() || !expectsNewMember(settings, own, first.get())) {
+        Optional<RunningCluster> first = responses(in, urls)
+                .filter(view -> expectsNewMember(settings, own, view))
+                .findFirst();
+        if (first.isEmpty()) {
             return Optional.empty();
         }
         RunningCluster running = first.get();
@@ -50,11 +52,12 @@ final class RejoinSteps {
                         ? Stream.of(found.cluster())
                         : Stream.empty())
                 .toList();
-        if (isQuorum(
-                views.stream()
-                        .filter(view -> view.member(own.memberId()).isPresent())
-                        .count(),
-                voters)) {
+        // Once this member has learned of its removal, those that still list it merely lag.
+        long listing = views.stream()
+                .filter(view ->
+                        !in.data().removed() && view.member(own.memberId()).isPresent())
+                .count();
+        if (isQuorum(listing, voters)) {
             // The first response was outdated.
             return Optional.empty();
         }
@@ -73,8 +76,13 @@ final class RejoinSteps {
             return Optional.empty();
         }
         if (!isQuorum(confirmations.size(), voters)) {
+            WaitCause cause = WaitCause.Kind.REMOVAL_UNCONFIRMED.cause();
+            if (listing > 0 && in.seen().hasLasted(cause, StartInput.GRACE)) {
+                // The others may lag behind its addition, and need its vote to catch up. Resuming loses nothing.
+                return Optional.empty();
+            }
             return Optional.of(new StartStep.Wait(
-                    WaitCause.Kind.REMOVAL_UNCONFIRMED.cause(),
+                    cause,
                     "this member was removed and added again, and keeps its data until a quorum of the other members confirms that "
                             + probes.stream().map(PeerProbe::describe).toList(),
                     PAUSE));
@@ -84,6 +92,13 @@ final class RejoinSteps {
         // An interrupted move must not leave a member that starts without its log.
         var _ = in.need(new StartEffect.MarkRemoved());
         return Optional.of(in.change(new StartEffect.SetDataAside()));
+    }
+
+    // A restart must not wait for its slowest peer. The refusal of a removed member is final, so that one asks all.
+    private static Stream<RunningCluster> responses(StartInput in, List<String> urls) {
+        return in.data().removed() || urls.isEmpty()
+                ? Sighting.running(in.probe(urls), Set.of()).stream()
+                : in.need(new StartQuery.AskAnyPeer(urls, true)).stream();
     }
 
     private static boolean expectsNewMember(StartSettings settings, MemberIdentity own, RunningCluster running) {

@@ -85,7 +85,8 @@ final class TokenReader {
         }
         PublicationReply reply = in.need(new StartQuery.ReadPublication(roster.isComplete()));
         if (!(reply instanceof PublicationReply.Unavailable(String reason))) {
-            return (PublicationReply.Read) reply;
+            var read = (PublicationReply.Read) reply;
+            return read.cluster().isPresent() ? read : seen.publication().orElse(read);
         }
         WaitCause.Kind kind = WaitCause.Kind.PUBLICATION_UNAVAILABLE;
         if (earlier.isPresent() && roster.isComplete() && seen.repetitions(kind.cause()) == 0) {
@@ -96,7 +97,7 @@ final class TokenReader {
         }
         // A service that was not made for Muster may fail on this key.
         notice(in, "cannot read the cluster's current addresses: " + reason);
-        return PublicationReply.Read.NONE;
+        return seen.publication().orElse(PublicationReply.Read.NONE);
     }
 
     /// The initial members of a full token.

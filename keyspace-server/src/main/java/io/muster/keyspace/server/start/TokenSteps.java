@@ -36,6 +36,15 @@ final class TokenSteps {
         if (!roster.isComplete()) {
             Optional<KnownCluster> owner = owner(in, roster, own.isEmpty());
             if (owner.isPresent()) {
+                if (own.isPresent() && in.seen().waits(WaitCause.Kind.TOKEN_OVERTAKEN) == 0) {
+                    // The token may have become full, and its cluster have published, since it was listed.
+                    return new StartStep.Wait(WaitCause.Kind.TOKEN_OVERTAKEN.cause(), "", Duration.ofSeconds(1));
+                }
+                TokenReader.notice(
+                        in,
+                        "the token is not full, but belongs to cluster "
+                                + Long.toHexString(owner.get().publishedId())
+                                + "; a new cluster needs a new token");
                 return afterBootstrap(in, owner.get(), Optional.empty());
             }
             if (own.isEmpty()) {
@@ -98,6 +107,9 @@ final class TokenSteps {
         }
         List<PeerProbe> probes = in.probe(in.settings().withoutOwn(roster.peerUrls().stream()));
         Optional<KnownCluster> owner = ownerAmong(roster, Sighting.running(probes, Set.of()));
+        if (owner.isEmpty() && AutoJoinSteps.hasApplied(in)) {
+            throw new StartInput.Decided(AutoJoinSteps.awaitMembers(new Sighting(probes, List.of())));
+        }
         if (owner.isEmpty()
                 && in.settings().secret().isPresent()
                 && !PeerProbe.responding(probes).isEmpty()) {
@@ -195,6 +207,7 @@ final class TokenSteps {
             Optional<String> objection = objection(initial, self.orElseThrow(), running, published);
             // A member that has just started for the first time knows nothing of the cluster's past.
             if (objection.isEmpty()
+                    && !AutoJoinSteps.hasApplied(in)
                     && (recorded.isPresent() || running.stream().anyMatch(RunningCluster::hasStarted))) {
                 return firstStart(
                         in,

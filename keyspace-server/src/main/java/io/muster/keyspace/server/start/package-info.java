@@ -56,7 +56,9 @@
 ///
 /// Without a majority of the registered disks, nothing is chosen. The argument assumes, as Raft does, that
 /// an acceptor's disk is neither rolled back nor running twice behind a partition. A service that shows new
-/// machines an empty token can always make them form a cluster of their own.
+/// machines an empty token can always make them form a cluster of their own. Likewise, a machine that has
+/// lost its disk becomes an acceptor again if the service has lost the publication, shows an incomplete
+/// token, and no member responds at a registered address.
 @NullMarked
 package io.muster.keyspace.server.start;
 

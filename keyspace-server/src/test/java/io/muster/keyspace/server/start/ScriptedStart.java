@@ -44,11 +44,7 @@ final class ScriptedStart {
     StartStep runAMinute() {
         long end = nanos + Duration.ofMinutes(1).toNanos();
         while (true) {
-            StartStep step = round();
-            if (step instanceof StartStep.Wait wait) {
-                seen = seen.after(wait, nanos);
-                nanos += wait.pause().toNanos();
-            }
+            StartStep step = runARound();
             if (step instanceof StartStep.Outcome || nanos > end || effects.contains(new StartEffect.SetDataAside())) {
                 return step;
             }
@@ -57,6 +53,16 @@ final class ScriptedStart {
 
     AgreementState agreement() {
         return data.agreement().orElseThrow();
+    }
+
+    /// One round, with any wait that ends it.
+    StartStep runARound() {
+        StartStep step = round();
+        if (step instanceof StartStep.Wait wait) {
+            seen = seen.after(wait, nanos);
+            nanos += wait.pause().toNanos();
+        }
+        return step;
     }
 
     private StartStep round() {
@@ -87,6 +93,9 @@ final class ScriptedStart {
             case StartQuery.ListToken _ -> token;
             case StartQuery.ReadPublication _ -> publication;
             case StartQuery.ReadHistory _ -> history;
+            case StartQuery.CheckDataDir _ -> Optional.empty();
+            case StartQuery.PlanJoin plan ->
+                new JoinReply.Declined(plan.endpoint(), JoinReply.Kind.TEMPORARY, "no leader");
             case StartQuery.ProbePeers(List<String> urls) ->
                 new StartQuery.Probes(urls.stream().map(this::probe).toList());
             case StartQuery.AskAnyPeer ask ->
