@@ -102,6 +102,30 @@ class DoctorPromiseTest {
     }
 
     @Test
+    void thePromiseIsNotRepeatedAfterAMemberHasStopped() throws Exception {
+        try (var servers = new Servers(root)) {
+            Place a = servers.place("a");
+            Place b = servers.place("b");
+            Place c = servers.place("c");
+            String list = SecureServers.initialCluster(a, b, c);
+            KeyspaceServer observer = servers.start(a, list);
+            List<KeyspaceServer> others = List.of(servers.start(b, list), servers.start(c, list));
+            await(servers, a);
+
+            // A leader would take longer to stop.
+            KeyspaceServer follower = others.stream()
+                    .filter(each -> each.view().id() != observer.view().status().leaderId())
+                    .findFirst()
+                    .orElseThrow();
+            long id = follower.view().id();
+            follower.close();
+            Eventually.await("the loss", () -> !observer.view().isConnected(id));
+
+            assertFalse(checks(servers, a, Diagnosis.PATH).isEmpty());
+        }
+    }
+
+    @Test
     void aCertificateThatCannotBeReloadedIsAConditionUntilItIsCorrected() throws Exception {
         Path certificate = root.resolve("peer.crt");
         Path key = root.resolve("peer.key");

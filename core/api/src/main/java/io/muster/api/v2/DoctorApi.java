@@ -25,7 +25,7 @@ final class DoctorApi {
                 Audience.ANYONE,
                 context -> Routes.respondWhen(
                         context,
-                        examiner.examine().thenApplyAsync(this::diagnose, Thread::startVirtualThread),
+                        examiner.examineAnew().thenApplyAsync(this::diagnose, Thread::startVirtualThread),
                         diagnosis ->
                                 context.status(200).contentType(Routes.JSON).result(diagnosis.toJson())));
     }

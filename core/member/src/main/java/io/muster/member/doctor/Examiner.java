@@ -33,6 +33,10 @@ public final class Examiner {
     private final Recent<Examination> examinations;
     private final Recent<Rehearsal> rehearsals;
 
+    // Guarded by this. The examination that has not begun yet, and its earliest time.
+    private @Nullable CompletableFuture<Examination> next;
+    private long nextAt;
+
     public Examiner(MemberStores member, Scheduler scheduler) {
         this(member, scheduler, FRESH);
     }
@@ -43,11 +47,31 @@ public final class Examiner {
         this.scheduler = scheduler;
         this.examinations = new Recent<>(FRESH);
         this.rehearsals = new Recent<>(rehearsalAge);
+        this.nextAt = scheduler.nanoTime();
     }
 
     /// Completes within a few seconds.
     public CompletableFuture<Examination> examine() {
         return examinations.get(this::askAll);
+    }
+
+    /// As [#examine], but everything is observed after this call, which may take a second longer. A script that has
+    /// just stopped a member must not get the promise from before.
+    public synchronized CompletableFuture<Examination> examineAnew() {
+        if (next == null) {
+            CompletableFuture<Void> due = new CompletableFuture<>();
+            next = due.thenCompose(_ -> {
+                begin();
+                return askAll();
+            });
+            scheduler.after(Math.max(0, nextAt - scheduler.nanoTime()), () -> due.complete(null));
+        }
+        return next.copy();
+    }
+
+    private synchronized void begin() {
+        next = null;
+        nextAt = scheduler.nanoTime() + FRESH.toNanos();
     }
 
     private CompletableFuture<Examination> askAll() {
