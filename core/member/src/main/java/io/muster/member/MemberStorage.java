@@ -43,6 +43,7 @@ final class MemberStorage {
                         settings.raft().maxClusterVersion(),
                         settings.written() != null,
                         false);
+                Residence.forced(storage.residence());
             } catch (IOException e) {
                 throw new UnusableDataDir(
                         "cannot start a new cluster in " + settings.data().dataDir() + ": " + Reason.of(e), e);

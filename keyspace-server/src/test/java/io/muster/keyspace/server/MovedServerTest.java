@@ -69,6 +69,28 @@ class MovedServerTest {
     }
 
     @Test
+    void aCopyIsNoLongerOneAfterAForcedStart() throws Exception {
+        try (Servers servers = new Servers(root)) {
+            Place old = servers.place("a");
+            KeyspaceServer original = servers.start(old);
+            Eventually.await("a write", () -> servers.put(old, "/k", "v") < 300);
+            original.close();
+            Path record = old.dataDir().resolve("member/residence");
+            Files.writeString(record, Files.readString(record).replace("\nsettled ", "\ncopy "));
+            Place copy = servers.place("a");
+            KeyspaceServer first = servers.start(copy);
+            Eventually.await("the finding", () -> first.condition().text().contains("outdated copy"));
+            first.close();
+
+            KeyspaceServer forced = servers.start(copy, "--force-new-cluster");
+
+            Eventually.await("its end", () -> forced.condition().text().contains("has a leader"));
+            assertEquals(
+                    List.of(copy.peerUrl()), servers.members(copy).getFirst().peerUrls());
+        }
+    }
+
+    @Test
     void theDefaultAndWildcardsAreNoDestination() throws Exception {
         assertFalse(movesTo());
         assertFalse(movesTo("--initial-advertise-peer-urls=http://localhost:2380"));

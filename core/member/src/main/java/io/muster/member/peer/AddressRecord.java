@@ -47,6 +47,10 @@ record AddressRecord(Phase phase, List<String> configured, List<String> used, lo
         return new AddressRecord(Phase.SETTLED, configured, used, index);
     }
 
+    AddressRecord asChanged() {
+        return new AddressRecord(Phase.CHANGED, configured, used, 0);
+    }
+
     AddressRecord asCopy() {
         return new AddressRecord(Phase.COPY, configured, used, 0);
     }

@@ -77,11 +77,7 @@ public final class Residence {
             Stay stay =
                     Stay.parse(lines).filter(found -> found.place.equals(place)).orElse(null);
             Residence residence = new Residence(file, place, addresses, stay);
-            residence.record = lines.stream()
-                    .skip(3)
-                    .findFirst()
-                    .flatMap(AddressRecord::parse)
-                    .orElse(AddressRecord.NONE);
+            residence.record = recordIn(lines).orElse(AddressRecord.NONE);
             if (isNew && saved.isEmpty()) {
                 residence.stay = new Stay(place, addresses.get(), advertised);
                 residence.save();
@@ -91,6 +87,20 @@ public final class Residence {
             LOG.warn("cannot read where this member has run; the others must dial it: {}", Reason.of(e));
             return NONE;
         }
+    }
+
+    /// Call after a forced start. The directory has its own history then, so it is no outdated copy, and may move.
+    public static void forced(ResidenceFile file) throws IOException {
+        List<String> lines = file.read().stream().flatMap(String::lines).toList();
+        Optional<AddressRecord> copy = recordIn(lines).filter(found -> found.phase() == AddressRecord.Phase.COPY);
+        if (copy.isPresent()) {
+            file.save(String.join("\n", lines.subList(0, 3)) + "\n"
+                    + copy.get().asChanged().toText() + "\n");
+        }
+    }
+
+    private static Optional<AddressRecord> recordIn(List<String> lines) {
+        return lines.stream().skip(3).findFirst().flatMap(AddressRecord::parse);
     }
 
     /// Notes the peer URLs of this start, and waits for the disk if they are news.

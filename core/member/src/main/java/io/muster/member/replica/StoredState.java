@@ -9,6 +9,7 @@ import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.V3Dump;
 import io.muster.keyspace.wire.V3Header;
 import io.muster.keyspace.wire.V3Mark;
+import io.muster.member.peer.Residence;
 import io.muster.member.v3.StoreBytes;
 import io.muster.member.v3.StoredV3;
 import io.muster.member.v3.V3Entry;
@@ -91,6 +92,7 @@ public final class StoredState {
             throws IOException {
         try (Storage storage = open(dataDir, walDir, identity)) {
             RestoredStart.force(storage, random, now, identity.clusterVersion(), false, true);
+            Residence.forced(storage.residence());
         }
     }
 
