@@ -6,6 +6,7 @@ import io.muster.member.cluster.MemberIds;
 import io.muster.member.cluster.PeerProbe;
 import io.muster.member.cluster.PublishedCluster;
 import io.muster.member.cluster.RunningCluster;
+import io.muster.member.cluster.TokenCredential;
 import io.muster.member.token.Announcements;
 import io.muster.member.token.TokenClaim;
 import io.muster.member.token.TokenFailure;
@@ -56,12 +57,20 @@ record TokenPlan(OwnCluster own, TokenState state, String token) {
 
     /// The peer URLs at which the other members may be.
     List<String> hints() {
-        return otherHolder().isPresent()
-                ? List.of()
-                : state.addresses().stream()
-                        .flatMap(member -> member.peerUrls().stream())
-                        .distinct()
-                        .toList();
+        if (otherHolder().isPresent()) {
+            return List.of();
+        }
+        // An etcd stores any text. Without TLS, whoever responds at a hint can pass for a member that is down.
+        boolean forged = own.canSign()
+                && !TokenCredential.isSigned(
+                        state.publication().text(), own.credential().key());
+        List<MemberInfo> trusted = forged
+                ? state.announced().map(found -> found.members().reversed()).orElse(List.of())
+                : state.addresses();
+        return trusted.stream()
+                .flatMap(member -> member.peerUrls().stream())
+                .distinct()
+                .toList();
     }
 
     private Optional<TokenFailure> otherHolder() {

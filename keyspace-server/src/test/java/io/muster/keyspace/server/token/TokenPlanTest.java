@@ -166,6 +166,17 @@ class TokenPlanTest {
         assertFalse(new TokenPlan(movedTo("a2"), state, TOKEN).hints().contains("http://evil:1"));
     }
 
+    @Test
+    void publicationThatOnlyNamesTheClustersKeyGivesNoHints() {
+        String forged = OTHER.sign(new PublishedCluster(ID, 2, OWN.key(), List.of(moved("evil"))));
+        TokenState state = token(
+                INITIAL.members(),
+                new TokenValue(TokenKey.CLUSTER, forged, 8),
+                announced(moved("a3")).moved());
+
+        assertEquals(List.of("http://a3:1"), new TokenPlan(movedTo("a2"), state, TOKEN).hints());
+    }
+
     private static MemberInfo at(long id, String host) {
         return new MemberInfo(id, host, List.of("http://" + host + ":1"), List.of());
     }
