@@ -42,6 +42,13 @@ record ClaimWriter(BlockingKeyspace keyspace, Registry.Settings settings, Regist
     /// @param secret whether clients register by another name than this one
     Outcome write(Token token, boolean secret, String text) throws RegistryUnavailable {
         TokenContents contents = TokenContents.read(token, keyspace);
+        if (secret
+                && !contents.isSecret()
+                && (contents.isThere() || contents.stored().isPresent())) {
+            // A holder of the read-only name has created a token with it. Only the owner knows the secret name.
+            new Administration(keyspace, settings).forget(token);
+            contents = TokenContents.read(token, keyspace);
+        }
         Instant now = settings.clock().instant();
         if (contents.isOver(settings) && !contents.hasWaitedTooLong(settings)) {
             return refuseRetired(contents, now);

@@ -79,12 +79,29 @@ class RetiredTokenTest {
         assertFalse(claim());
     }
 
+    @Test
+    void holderOfTheReadOnlyNameCannotKeepALostTokenAway() throws Exception {
+        Token secret = Token.random(new Random(2));
+        Token readOnly = secret.readOnlyName();
+        assertTrue(set(readOnly.sizeKey(), "1"));
+        assertTrue(set(readOnly.directory().child("1f"), "other=http://10.0.0.9:2380"));
+
+        assertTrue(claim(secret));
+
+        assertEquals(new Registry.ResolvedToken(readOnly, true), registry.resolve(secret));
+        assertEquals(new Registry.ResolvedToken(readOnly, false), registry.resolve(readOnly));
+    }
+
     private void pass(Duration time) throws Exception {
         clock.advance(time);
         var _ = registry.sweep().run();
     }
 
     private boolean claim() {
+        return claim(token);
+    }
+
+    private boolean claim(Token token) {
         var members = InitialCluster.parse("a=http://10.0.0.1:2380", token.name());
         var cluster = new PublishedCluster(members.clusterId(), 1, CREDENTIAL.key(), members.members());
         return set(
