@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// Performs the moves that strike [Machines], and leaves out those that no cluster could survive.
 final class MachineFaults {
@@ -192,7 +193,11 @@ final class MachineFaults {
                 .filter(id -> machines.holding(id).isEmpty()
                         || !(history.isRemoved(id) || machines.checks().mayBeRemoved(id)))
                 .toList();
-        long failing = history.log().image().members().present().keySet().stream()
+        // The log lists an initial member only once that has published its URLs.
+        long failing = Stream.concat(
+                        history.voters().stream().filter(id -> !history.isRemoved(id)),
+                        history.log().image().members().present().keySet().stream())
+                .distinct()
                 .filter(id -> machines.holding(id)
                         .map(holder -> holder == machine
                                 || holder.isScripted()

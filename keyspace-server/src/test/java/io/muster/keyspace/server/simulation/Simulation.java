@@ -206,7 +206,7 @@ final class Simulation {
                     DISCOVERY_BACKUP,
                     DISCOVERY_RESTORE,
                     SEIZE_TOKEN,
-                    DOCTOR -> throw new IllegalArgumentException("'" + move + "' needs the move machines");
+                    DOCTOR -> world.tell("left out, because the schedule has no machines: " + move.text());
             case BLACKOUT -> {
                 tell(move);
                 world.members().forEach(SimulatedMember::losePower);
