@@ -17,6 +17,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /// A running cluster, as one of its members describes it on its peer port (`/members`), for a member that
@@ -89,12 +93,28 @@ public record RunningCluster(
         return Optional.empty();
     }
 
-    /// Like [#ask], for decisions that a missed member would make wrong. On a busy machine, the first request of a
-    /// new process can time out although the member runs, so the second one waits longer.
+    /// The first response of these peer URLs, for decisions that a missed member would make wrong. All are
+    /// asked at once, so that members that hang delay a start no more than one would.
     public static Optional<RunningCluster> askTwice(WebClient http, List<String> peerUrls, Consumer<String> log)
             throws InterruptedException {
-        Optional<RunningCluster> first = ask(http, peerUrls, _ -> {});
-        return first.isPresent() ? first : ask(http, peerUrls, SECOND_PATIENCE, log);
+        if (peerUrls.isEmpty()) {
+            return Optional.empty();
+        }
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            return Optional.of(threads.invokeAny(peerUrls.stream()
+                    .<Callable<RunningCluster>>map(
+                            url -> () -> askTwice(http, url, log).orElseThrow())
+                    .toList()));
+        } catch (ExecutionException e) {
+            return Optional.empty();
+        }
+    }
+
+    // On a busy machine, the first request of a new process can time out although the member runs.
+    private static Optional<RunningCluster> askTwice(WebClient http, String url, Consumer<String> log)
+            throws InterruptedException {
+        Optional<RunningCluster> first = ask(http, List.of(url), _ -> {});
+        return first.isPresent() ? first : ask(http, List.of(url), SECOND_PATIENCE, log);
     }
 
     /// The members in `wanted` with their ids in this cluster, matched by their peer URLs.

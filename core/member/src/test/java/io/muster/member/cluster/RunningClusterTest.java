@@ -1,5 +1,7 @@
 package io.muster.member.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import com.sun.net.httpserver.HttpServer;
 import io.muster.http.client.WebClient;
 import io.muster.testing.Eventually;
@@ -9,6 +11,8 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +45,35 @@ class RunningClusterTest {
             });
         } finally {
             member.stop(0);
+        }
+    }
+
+    @Test
+    void aMemberThatHangsDoesNotDelayTheResponseOfAnother() throws IOException, InterruptedException {
+        CountDownLatch hangs = new CountDownLatch(1);
+        HttpServer members = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        members.setExecutor(Thread::startVirtualThread);
+        members.createContext("/hung/members", _ -> hangs.countDown());
+        members.createContext("/well/members", exchange -> {
+            try (exchange) {
+                hangs.await();
+                exchange.getResponseHeaders().set("X-Etcd-Cluster-ID", "7");
+                exchange.sendResponseHeaders(200, 2);
+                exchange.getResponseBody().write("[]".getBytes(StandardCharsets.UTF_8));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        members.start();
+        String base = "http://127.0.0.1:" + members.getAddress().getPort();
+        try (WebClient http = BootstrapHttp.open(Optional.empty())) {
+            List<String> failures = new CopyOnWriteArrayList<>();
+            Optional<RunningCluster> found =
+                    RunningCluster.askTwice(http, List.of(base + "/hung", base + "/well"), failures::add);
+            assertEquals(Optional.of(7L), found.map(RunningCluster::clusterId));
+            assertEquals(List.of(), failures, "the request that hangs is cancelled before its timeout");
+        } finally {
+            members.stop(0);
         }
     }
 }

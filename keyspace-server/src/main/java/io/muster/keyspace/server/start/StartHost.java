@@ -59,9 +59,9 @@ public interface StartHost {
     /// Asks these peer URLs at once, and has one result for each.
     CompletableFuture<List<PeerProbe>> probe(List<String> urls);
 
-    /// The first response of these peer URLs, which are asked in turn.
+    /// The first response of these peer URLs.
     ///
-    /// @param thorough whether to ask again, with a longer timeout
+    /// @param thorough whether to ask all at once, and again with a longer timeout; otherwise each in turn
     CompletableFuture<Optional<RunningCluster>> askAny(List<String> urls, boolean thorough);
 
     /// Responds with this on the peer port from now on. That port does not pass for a member's.
