@@ -20,6 +20,7 @@ import io.muster.offline.etcd.Takeover;
 import io.muster.offline.etcd.V04Takeover;
 import io.muster.storage.DataDir;
 import io.muster.storage.MigratedLayout;
+import io.muster.storage.RemovalMark;
 import io.muster.storage.UnusableDataDir;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,6 +74,10 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         StartLog.greet(config, log);
         // Fails before a migration or a join has changed anything.
         var _ = BackupConfig.load(config);
+        // Before anything reads the old member's files, which may be damaged.
+        if (RemovalMark.isSet(config.dataDir()) && StartSequence.discardsRemovedData(StartSettings.of(config))) {
+            new StartFiles(config).setAside();
+        }
         OwnRemoval.refuseStart(config);
         List<EtcdOrigin> origin = new ArrayList<>();
         WrittenState written = takeOver(config, new V3Guard(config, log::warn).andThen(origin::add));

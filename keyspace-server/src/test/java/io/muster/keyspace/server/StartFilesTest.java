@@ -1,12 +1,15 @@
 package io.muster.keyspace.server;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.storage.DataDir;
 import io.muster.storage.MemberIdentity;
 import io.muster.storage.RemovalMark;
+import io.muster.testing.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,6 +32,36 @@ class StartFilesTest {
 
         assertFalse(DataDir.isOurs(data));
         assertTrue(Files.exists(data.resolve("removed").resolve(segment)));
+        assertTrue(Files.exists(data.resolve("removed/member/identity")));
+    }
+
+    @Test
+    void aRemovedPodSetsItsDataAsideWithoutReadingIt(@TempDir Path root) throws Exception {
+        Path data = root.resolve("data");
+        String client = "http://127.0.0.1:" + Ports.free();
+        ServerConfig config = ServerConfig.parse(
+                List.of(
+                        "--join=kubernetes",
+                        "--name=db-1",
+                        "--data-dir=" + data,
+                        "--listen-client-urls=" + client,
+                        "--advertise-client-urls=" + client,
+                        "--listen-peer-urls=http://127.0.0.1:" + Ports.free(),
+                        "--initial-advertise-peer-urls=http://db-1.db.invalid:2380"),
+                Map.of(
+                        "KUBERNETES_SERVICE_HOST",
+                        "127.0.0.1",
+                        "MUSTER_SERVICE_ACCOUNT_DIR",
+                        root.resolve("missing").toString()));
+        DataDir.open(data, null, new MemberIdentity(1, 2, List.of(config.member(2))))
+                .close();
+        RemovalMark.save(data);
+        Files.writeString(data.resolve("member/identity"), "damaged");
+
+        StartFailure failure = assertThrows(StartFailure.class, () -> RunningServer.start(config));
+
+        // It has come as far as a pod without data.
+        assertTrue(String.valueOf(failure.getMessage()).contains("service account"), failure.getMessage());
         assertTrue(Files.exists(data.resolve("removed/member/identity")));
     }
 }

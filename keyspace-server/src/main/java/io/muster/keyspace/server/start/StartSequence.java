@@ -1,6 +1,9 @@
 package io.muster.keyspace.server.start;
 
 import io.muster.keyspace.server.config.ServerMode;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /// The decision behind every start of a server.
 public final class StartSequence {
@@ -24,6 +27,12 @@ public final class StartSequence {
     public static boolean beginsAsProxy(StartSettings settings, boolean hasMember, boolean hasProxy) {
         boolean converts = !(settings.join() instanceof StartSettings.Joining.None) && !settings.joinsAutomatically();
         return !hasMember && (settings.mode() == ServerMode.PROXY || (hasProxy && !converts));
+    }
+
+    /// Whether the mark of a removal is enough to set the data aside. Its other files then need not be readable.
+    public static boolean discardsRemovedData(StartSettings settings) {
+        var markOnly = new LocalData(Optional.empty(), true, Set.of(), Optional.empty(), false, List.of(), 0);
+        return next(settings, markOnly, ClusterObservation.nothing()) instanceof StartEffect.SetDataAside;
     }
 
     private static StartStep decide(StartInput in) {
