@@ -91,6 +91,7 @@ record MemberLaunch(
     }
 
     private void awaitGrant(RepairWait wait, Duration limit) throws StartFailure, InterruptedException {
+        Thread hints = PeerHints.beginForRepair(config, wait.search());
         try {
             wait.await(limit);
         } catch (UnusableDataDir e) {
@@ -99,6 +100,8 @@ record MemberLaunch(
             }
             OwnRemoval.record(config.dataDir());
             throw OwnRemoval.refusal(config.dataDir());
+        } finally {
+            hints.interrupt();
         }
     }
 

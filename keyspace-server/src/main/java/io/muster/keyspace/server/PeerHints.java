@@ -2,34 +2,73 @@ package io.muster.keyspace.server;
 
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.SrvCluster;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.start.PublicationReply;
 import io.muster.member.Member;
 import io.muster.member.cluster.InitialCluster;
+import io.muster.member.peer.PeerSearch;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Gives a running member the peer URLs in its flags or in the DNS, at which it may find members that have
+/// Gives a member the peer URLs in its flags, in the DNS or at its token, at which it may find members that have
 /// moved.
 final class PeerHints {
-    private static final Duration DNS_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private PeerHints() {}
 
+    /// For a running member. Its job at the token gives the URLs from there.
     static void begin(ClusterSource source, Member member) {
-        switch (source) {
-            case ClusterSource.Listed(InitialCluster listed) ->
-                member.hint(
-                        "flags",
-                        listed.members().stream()
-                                .flatMap(each -> each.peerUrls().stream())
-                                .toList());
-            case ClusterSource.V04Peers peers ->
-                member.hint(
-                        "flags",
-                        peers.peers().stream().map(peer -> "http://" + peer).toList());
-            case ClusterSource.DnsRecords records -> followDns(records, member);
-            // The member's job at the token gives those.
-            case ClusterSource.Discovery _, ClusterSource.Token _, ClusterSource.Alone _ -> {}
+        member.hint("flags", inFlags(source));
+        if (source instanceof ClusterSource.DnsRecords records) {
+            followDns(records, member);
         }
+    }
+
+    /// For a member that waits for its repair. Interrupt the returned thread when the wait has ended.
+    static Thread beginForRepair(ServerConfig config, PeerSearch search) {
+        search.hint("flags", inFlags(config.source()));
+        return Thread.ofVirtual().name("repair-hints").start(() -> {
+            try {
+                while (true) {
+                    Thread.sleep(INTERVAL);
+                    if (search.status().lacksPeers()) {
+                        lookUp(config, search);
+                    }
+                }
+            } catch (InterruptedException _) {
+                // The member starts or stops.
+            }
+        });
+    }
+
+    // The key that verifies a publication is in the damaged data, so only a certificate can expose a forged address.
+    private static void lookUp(ServerConfig config, PeerSearch search) throws InterruptedException {
+        if (config.source() instanceof ClusterSource.DnsRecords records) {
+            search.hint("dns", SrvCluster.peerUrls(records.domain(), records.service()));
+        } else if (config.peerUrls().stream().allMatch(PeerHints::hasTls)
+                && ClusterLookup.read(config) instanceof PublicationReply.Read read) {
+            search.hint(
+                    "token", read.peerUrls().stream().filter(PeerHints::hasTls).toList());
+        }
+    }
+
+    private static boolean hasTls(String url) {
+        return url.startsWith("https:");
+    }
+
+    private static List<String> inFlags(ClusterSource source) {
+        return switch (source) {
+            case ClusterSource.Listed(InitialCluster listed) ->
+                listed.members().stream()
+                        .flatMap(each -> each.peerUrls().stream())
+                        .toList();
+            case ClusterSource.V04Peers peers ->
+                peers.peers().stream().map(peer -> "http://" + peer).toList();
+            case ClusterSource.DnsRecords _, ClusterSource.Discovery _, ClusterSource.Token _, ClusterSource.Alone _ ->
+                List.of();
+        };
     }
 
     private static void followDns(ClusterSource.DnsRecords records, Member member) {
@@ -46,6 +85,6 @@ final class PeerHints {
                         });
                     }
                 },
-                DNS_INTERVAL);
+                INTERVAL);
     }
 }

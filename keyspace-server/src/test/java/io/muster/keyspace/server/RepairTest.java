@@ -68,6 +68,33 @@ class RepairTest {
     }
 
     @Test
+    void aDamagedMemberFindsTheOthersAfterAllHaveMoved() throws Exception {
+        startCluster(3);
+        members.forEach(KeyspaceServer::close);
+        flipValueInWal(2);
+        places.replaceAll(place -> servers.place(place.name()));
+        members.set(0, start(0));
+        members.set(1, start(1));
+        // Members that have completed their moves no longer announce their addresses.
+        for (Place moved : places.subList(0, 2)) {
+            Eventually.await("the move", () -> get(0, "/v2/members").contains(moved.peerUrl()));
+        }
+
+        var damaged = new FutureTask<>(() -> start(2));
+        Thread.ofVirtual().start(damaged);
+        try {
+            members.set(2, damaged.get(1, TimeUnit.MINUTES));
+        } finally {
+            damaged.cancel(true);
+        }
+
+        awaitRepair(2);
+        assertTrue(get(2, "/v2/keys/k").contains("acknowledged"));
+        Eventually.await(
+                "its move", () -> get(0, "/v2/members").contains(places.get(2).peerUrl()));
+    }
+
+    @Test
     void aMemberRepairsItsV3Store() throws Exception {
         startCluster(3);
         String value = putLargeV3Value();

@@ -10,6 +10,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.peer.PeerLinks;
 import io.muster.member.peer.PeerNetwork;
 import io.muster.member.peer.PeerPort;
+import io.muster.member.peer.PeerSearch;
 import io.muster.member.peer.PeerSettings;
 import io.muster.member.peer.Residence;
 import io.muster.storage.DataReplacement;
@@ -136,6 +137,11 @@ public final class RepairWait implements AutoCloseable {
     /// has come. Fails with [UnusableDataDir] when it never may.
     public CompletableFuture<Void> done() {
         return done;
+    }
+
+    /// The search for members that have moved, which needs hints if this one has moved too.
+    public PeerSearch search() {
+        return links.search();
     }
 
     /// Whether [#done] has failed because the member was removed from its cluster.
