@@ -17,6 +17,7 @@ import io.muster.keyspace.server.bootstrap.TokenTransport;
 import io.muster.keyspace.server.bootstrap.UrlErrors;
 import io.muster.keyspace.server.bootstrap.UrlTransport;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.config.ServerMode;
 import io.muster.keyspace.server.join.JoinClient;
 import io.muster.keyspace.server.pod.PodVolume;
 import io.muster.keyspace.server.start.AgreementReply;
@@ -168,13 +169,22 @@ final class ProcessHost implements StartHost, AutoCloseable {
         hasLookedUp = true;
         return call(() -> {
             try {
-                return new DnsReply.Found(SrvCluster.lookUp(
-                        records.domain(),
-                        records.service(),
-                        records.token(),
-                        config.name(),
-                        config.peerUrls(),
-                        notice));
+                return new DnsReply.Found(
+                        config.mode() == ServerMode.PROXY
+                                ? SrvCluster.read(
+                                        records.domain(),
+                                        records.service(),
+                                        records.token(),
+                                        config.name(),
+                                        config.peerUrls(),
+                                        notice)
+                                : SrvCluster.lookUp(
+                                        records.domain(),
+                                        records.service(),
+                                        records.token(),
+                                        config.name(),
+                                        config.peerUrls(),
+                                        notice));
             } catch (IllegalArgumentException e) {
                 return new DnsReply.Failed(String.valueOf(e.getMessage()));
             }

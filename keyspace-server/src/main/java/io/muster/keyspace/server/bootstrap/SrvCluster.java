@@ -36,6 +36,18 @@ public final class SrvCluster {
     /// @throws IllegalArgumentException with a sentence for the user when there is no such cluster
     public static InitialCluster lookUp(
             String domain, String service, String token, String name, List<String> peerUrls, Consumer<String> notice) {
+        InitialCluster found = read(domain, service, token, name, peerUrls, notice);
+        if (found.named(name).isEmpty()) {
+            throw new IllegalArgumentException("cannot find local etcd member \"" + name + "\" in SRV records; add a"
+                    + " record for " + String.join(",", peerUrls)
+                    + ", or set --initial-advertise-peer-urls to an address in the records: " + found.format());
+        }
+        return found;
+    }
+
+    /// As [#lookUp], but this server need not be in the records, as a proxy is not.
+    public static InitialCluster read(
+            String domain, String service, String token, String name, List<String> peerUrls, Consumer<String> notice) {
         Set<String> own = peerUrls.stream().map(PeerUrl::resolved).collect(Collectors.toSet());
         SrvCluster cluster = new SrvCluster(name, own, notice);
         List<String> faults = cluster.addAll(domain, service);
@@ -45,13 +57,7 @@ public final class SrvCluster {
             throw new IllegalArgumentException(faults.getLast() + "; check the records of " + domain
                     + ", or name the founders with --initial-cluster");
         }
-        InitialCluster found = InitialCluster.parse(String.join(",", cluster.founders), token);
-        if (found.named(name).isEmpty()) {
-            throw new IllegalArgumentException("cannot find local etcd member \"" + name + "\" in SRV records; add a"
-                    + " record for " + String.join(",", peerUrls)
-                    + ", or set --initial-advertise-peer-urls to an address in the records: " + found.format());
-        }
-        return found;
+        return InitialCluster.parse(String.join(",", cluster.founders), token);
     }
 
     /// The peer URLs in the records, as far as they can be read now.
