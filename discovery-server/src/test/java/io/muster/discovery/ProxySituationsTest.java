@@ -67,14 +67,15 @@ class ProxySituationsTest {
 
         RunningServer proxy = standing(nodes.run(late, token, way.flag()));
 
-        // The last three come from the proxy.
+        // The last two come from the proxy.
         assertEquals(
                 List.of(
                         size(token),
                         listing(token),
-                        size(token),
-                        listing(token),
-                        "GET " + token + "/_cluster?quorum=true"),
+                        hidden(token, "_cluster"),
+                        hidden(token, "_moved"),
+                        hidden(token, "_cluster"),
+                        hidden(token, "_moved")),
                 way.seen());
         assertEquals(1, registrations(token));
         assertEquals(
@@ -87,7 +88,7 @@ class ProxySituationsTest {
         proxy.close();
         service.close();
         standing(nodes.run(late, token, way.flag()));
-        assertEquals(5, way.seen().size(), "a proxy that reaches a member asks no more: " + way.seen());
+        assertEquals(6, way.seen().size(), "a proxy that reaches a member asks no more: " + way.seen());
         assertEquals(200, write(late));
     }
 
@@ -98,9 +99,9 @@ class ProxySituationsTest {
         Eventually.await("a registration", () -> registrations(token) >= 1);
         Place front = nodes.place("front");
         CompletableFuture<RunningServer> proxy = nodes.run(front, token, "--proxy=on", way.flag());
-        List<String> asked = way.awaitSeen(3);
-        assertEquals(List.of(size(token), listing(token)), asked.subList(0, 2));
-        assertTrue(asked.get(2).startsWith("GET " + token + "?recursive=true&wait=true&waitIndex="), asked.get(2));
+        List<String> asked = way.awaitSeen(4);
+        assertEquals(List.of(size(token), listing(token), hidden(token, "_cluster")), asked.subList(0, 3));
+        assertTrue(asked.get(3).startsWith("GET " + token + "?recursive=true&wait=true&waitIndex="), asked.get(3));
         assertFalse(proxy.isDone());
 
         founded(nodes.run(nodes.place("n1"), token));
@@ -111,6 +112,10 @@ class ProxySituationsTest {
         assertTrue(
                 way.seen().stream().allMatch(line -> line.startsWith("GET ")),
                 way.seen().toString());
+    }
+
+    private static String hidden(String token, String key) {
+        return "GET " + token + "/" + key + "?quorum=true";
     }
 
     private int registrations(String token) throws Exception {

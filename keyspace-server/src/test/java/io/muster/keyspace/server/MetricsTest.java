@@ -170,6 +170,7 @@ class MetricsTest {
                 etcd_store_writes_total counter
                 muster_cluster_version gauge
                 muster_cluster_version_supported gauge
+                muster_condition gauge
                 muster_data_confirmed_index gauge
                 muster_data_damaged gauge
                 muster_disk_free_bytes gauge

@@ -10,8 +10,8 @@ import java.util.Set;
 /// Has the leader withdraw a [ProvisionalVoter] before a removal is proposed, if the withdrawal needs the member to be
 /// removed. Afterwards that member may be switched off, and a change that waited for it would cost the quorum.
 ///
-/// A request only makes the leader take an ordinary step earlier. It expires, so the vote returns if no removal
-// follows.
+/// A request only makes the leader take an ordinary step earlier. It expires, so the vote returns if no
+/// removal follows.
 public final class VoteWithdrawal {
     private final long self;
     private final RaftEngine engine;

@@ -27,32 +27,32 @@ import java.util.Optional;
 ///
 /// @param token the text that the IDs of initial members are derived from
 record TokenPlan(OwnCluster own, TokenState state, String token) {
-    TokenStep next() {
+    PublisherStep next() {
         Optional<TokenFailure> holder = otherHolder();
         if (holder.isPresent()) {
-            return new TokenStep.Report(holder.get());
+            return new PublisherStep.Report(holder.get());
         }
         Optional<PublishedCluster> published = state.published();
         long sequence = published.map(PublishedCluster::sequence).orElse(0L);
         if (!state.isFull()) {
             return mayClaim()
-                    ? new TokenStep.Claim(TokenClaim.of(own.publication(sequence + 1), token, own.targetSize()))
-                    : new TokenStep.Report(new TokenFailure(
+                    ? new PublisherStep.Claim(TokenClaim.of(own.publication(sequence + 1), token, own.targetSize()))
+                    : new PublisherStep.Report(new TokenFailure(
                             Kind.UNKNOWN,
                             (state.isLost() ? "the service does not know it" : "it is not full")
                                     + ", and this member has no leader"));
         }
         if (!own.canSign()) {
-            return new TokenStep.Done();
+            return new PublisherStep.Done();
         }
         if (published.isEmpty() || (own.hasLeader() && !published.get().equals(own.publication(sequence)))) {
-            return new TokenStep.Publish(own.publication(sequence + 1));
+            return new PublisherStep.Publish(own.publication(sequence + 1));
         }
         Announcements before = state.announced().orElseGet(() -> new Announcements(own.clusterId(), 0, List.of()));
         List<MemberInfo> entries = entries(before, published.get());
         return entries.equals(before.members())
-                ? new TokenStep.Done()
-                : new TokenStep.Announce(new Announcements(own.clusterId(), before.sequence() + 1, entries));
+                ? new PublisherStep.Done()
+                : new PublisherStep.Announce(new Announcements(own.clusterId(), before.sequence() + 1, entries));
     }
 
     /// The peer URLs at which the other members may be.
@@ -125,17 +125,17 @@ record TokenPlan(OwnCluster own, TokenState state, String token) {
     }
 
     /// The peer URLs to probe before a step, because it would displace whatever runs there.
-    List<String> rivals(TokenStep step) {
+    List<String> rivals(PublisherStep step) {
         List<MemberInfo> rivals =
                 switch (step) {
-                    case TokenStep.Done _, TokenStep.Report _ -> List.of();
+                    case PublisherStep.Done _, PublisherStep.Report _ -> List.of();
                     // A restored cluster or a forced start has the credential, even while the original runs.
-                    case TokenStep.Publish _, TokenStep.Claim _ ->
+                    case PublisherStep.Publish _, PublisherStep.Claim _ ->
                         state.published()
                                 .filter(other -> other.clusterId() != own.clusterId() || !own.isIn(other.members()))
                                 .map(PublishedCluster::members)
                                 .orElse(List.of());
-                    case TokenStep.Announce(Announcements next) ->
+                    case PublisherStep.Announce(Announcements next) ->
                         state.announced().stream()
                                 .flatMap(before -> before.members().stream())
                                 .filter(entry -> entry.id() == own.self().id() && own.isIn(next.members()))
@@ -143,7 +143,7 @@ record TokenPlan(OwnCluster own, TokenState state, String token) {
                 };
         return rivals.stream()
                 .flatMap(member -> member.peerUrls().stream())
-                .filter(url -> step instanceof TokenStep.Announce
+                .filter(url -> step instanceof PublisherStep.Announce
                         || own.members().stream()
                                 .noneMatch(member -> member.peerUrls().contains(url)))
                 .distinct()
@@ -151,11 +151,12 @@ record TokenPlan(OwnCluster own, TokenState state, String token) {
     }
 
     /// Why a step must not be taken, given the results for its [#rivals].
-    Optional<TokenFailure> objection(TokenStep step, List<PeerProbe> probes) {
+    Optional<TokenFailure> objection(PublisherStep step, List<PeerProbe> probes) {
         return probes.stream()
-                .flatMap(
-                        probe -> (step instanceof TokenStep.Announce ? requireNoOriginal(probe) : requireStopped(probe))
-                                .stream())
+                .flatMap(probe -> (step instanceof PublisherStep.Announce
+                                ? requireNoOriginal(probe)
+                                : requireStopped(probe))
+                        .stream())
                 .findFirst();
     }
 

@@ -64,8 +64,8 @@ record TokenRound(Member member, Setup setup, EventLoop loop) {
         return then(setup.service().read(), state -> {
             TokenPlan plan = plan(state);
             member.hint("token", plan.hints());
-            TokenStep step = plan.next();
-            if (step instanceof TokenStep.Done) {
+            PublisherStep step = plan.next();
+            if (step instanceof PublisherStep.Done) {
                 return CompletableFuture.completedFuture(Optional.of(state));
             }
             if (!mayWrite) {
@@ -74,7 +74,7 @@ record TokenRound(Member member, Setup setup, EventLoop loop) {
             if (writesLeft == 0) {
                 throw new TokenFailure(Kind.OVERTAKEN, "the token keeps changing");
             }
-            boolean publishes = step instanceof TokenStep.Publish || step instanceof TokenStep.Claim;
+            boolean publishes = step instanceof PublisherStep.Publish || step instanceof PublisherStep.Claim;
             CompletableFuture<Void> written = publishes && plan.own().hasLeader()
                     ? then(commit().thenApply(_ -> state), same -> take(plan(same)))
                     : take(plan);
@@ -87,7 +87,7 @@ record TokenRound(Member member, Setup setup, EventLoop loop) {
     }
 
     private CompletableFuture<Void> take(TokenPlan plan) {
-        TokenStep step = plan.next();
+        PublisherStep step = plan.next();
         List<String> rivals = plan.rivals(step);
         CompletableFuture<List<PeerProbe>> probed = rivals.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
@@ -98,17 +98,17 @@ record TokenRound(Member member, Setup setup, EventLoop loop) {
         });
     }
 
-    private CompletableFuture<Void> write(TokenStep step, TokenState state, TokenCredential credential) {
+    private CompletableFuture<Void> write(PublisherStep step, TokenState state, TokenCredential credential) {
         TokenService service = setup.service();
         return switch (step) {
-            case TokenStep.Done _ -> CompletableFuture.completedFuture(null);
-            case TokenStep.Report(TokenFailure failure) -> CompletableFuture.failedFuture(failure);
-            case TokenStep.Publish publish ->
+            case PublisherStep.Done _ -> CompletableFuture.completedFuture(null);
+            case PublisherStep.Report(TokenFailure failure) -> CompletableFuture.failedFuture(failure);
+            case PublisherStep.Publish publish ->
                 service.replace(state.publication(), credential.sign(publish.cluster()))
                         .thenRun(() -> LOG.info(
                                 "discovery: published the members' addresses {} at the token",
                                 publish.cluster().peerUrls()));
-            case TokenStep.Announce announce ->
+            case PublisherStep.Announce announce ->
                 service.replace(
                                 state.moved(),
                                 credential.sign(announce.announcements().lines()))
@@ -117,7 +117,7 @@ record TokenRound(Member member, Setup setup, EventLoop loop) {
                                 announce.announcements().members().stream()
                                         .map(MemberInfo::peerUrls)
                                         .toList()));
-            case TokenStep.Claim(TokenClaim claim) -> {
+            case PublisherStep.Claim(TokenClaim claim) -> {
                 String text = credential.sign(claim.lines());
                 require(new PublicationRules(state).claim(text));
                 yield service.claim(text)

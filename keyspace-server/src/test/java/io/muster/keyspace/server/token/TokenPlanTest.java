@@ -65,16 +65,16 @@ class TokenPlanTest {
     void tokenThatWaitsIsClaimedOnlyWithALeaderOrProofOfOrigin() {
         TokenState waiting = token(STRANGERS.members().subList(0, 2));
 
-        assertInstanceOf(TokenStep.Claim.class, next(own(LEADER, SUCCESSORS), waiting));
-        assertInstanceOf(TokenStep.Claim.class, next(own(LEADERLESS, INITIAL.members()), waiting));
-        assertInstanceOf(TokenStep.Claim.class, next(own(LEADERLESS, SUCCESSORS), LOST));
+        assertInstanceOf(PublisherStep.Claim.class, next(own(LEADER, SUCCESSORS), waiting));
+        assertInstanceOf(PublisherStep.Claim.class, next(own(LEADERLESS, INITIAL.members()), waiting));
+        assertInstanceOf(PublisherStep.Claim.class, next(own(LEADERLESS, SUCCESSORS), LOST));
         assertEquals(Kind.UNKNOWN, reported(own(LEADERLESS, SUCCESSORS), waiting));
     }
 
     @Test
     void directoryWithOtherDataIsNotClaimed() {
         TokenState data = TokenState.of(List.of(new TokenValue(new TokenKey("motd"), "a=b", 1)));
-        var step = assertInstanceOf(TokenStep.Claim.class, next(own(LEADER, SUCCESSORS), data));
+        var step = assertInstanceOf(PublisherStep.Claim.class, next(own(LEADER, SUCCESSORS), data));
 
         assertEquals(
                 Kind.FORBIDDEN,
@@ -97,9 +97,9 @@ class TokenPlanTest {
     void oldBackupIsUpdatedAfterAllInitialMembersAreGone() {
         TokenState older = token(INITIAL.members(), published(OWN, ID, INITIAL.members()));
 
-        assertInstanceOf(TokenStep.Publish.class, next(own(LEADER, SUCCESSORS), token(INITIAL.members())));
-        assertInstanceOf(TokenStep.Publish.class, next(own(LEADER, SUCCESSORS), older));
-        assertEquals(new TokenStep.Done(), next(own(LEADERLESS, SUCCESSORS), older));
+        assertInstanceOf(PublisherStep.Publish.class, next(own(LEADER, SUCCESSORS), token(INITIAL.members())));
+        assertInstanceOf(PublisherStep.Publish.class, next(own(LEADER, SUCCESSORS), older));
+        assertEquals(new PublisherStep.Done(), next(own(LEADERLESS, SUCCESSORS), older));
     }
 
     @Test
@@ -133,9 +133,9 @@ class TokenPlanTest {
         MemberInfo other = at(INITIAL.members().getLast().id(), "c2");
         var plan = new TokenPlan(movedTo("a2"), announced(other), TOKEN);
 
-        assertEquals(new TokenStep.Announce(new Announcements(ID, 2, List.of(other, moved("a2")))), plan.next());
+        assertEquals(new PublisherStep.Announce(new Announcements(ID, 2, List.of(other, moved("a2")))), plan.next());
         assertEquals(List.of("http://c2:1", "http://a:1", "http://b:1", "http://c:1"), plan.hints());
-        assertEquals(new TokenStep.Done(), next(movedTo("a2"), announced(other, moved("a2"))));
+        assertEquals(new PublisherStep.Done(), next(movedTo("a2"), announced(other, moved("a2"))));
     }
 
     @Test
@@ -143,7 +143,8 @@ class TokenPlanTest {
         var plan = new TokenPlan(movedTo("clone"), announced(moved("old"), moved("a2")), TOKEN);
 
         assertEquals(
-                new TokenStep.Announce(new Announcements(ID, 2, List.of(moved("a2"), moved("clone")))), plan.next());
+                new PublisherStep.Announce(new Announcements(ID, 2, List.of(moved("a2"), moved("clone")))),
+                plan.next());
         assertEquals(List.of("http://old:1", "http://a2:1"), plan.rivals(plan.next()));
         assertTrue(objects(plan, responding(ID, moved("a2"), INITIAL.members())));
     }
@@ -153,7 +154,7 @@ class TokenPlanTest {
         MemberInfo other = at(INITIAL.members().getLast().id(), "c2");
 
         assertEquals(
-                new TokenStep.Announce(new Announcements(ID, 2, List.of(other))),
+                new PublisherStep.Announce(new Announcements(ID, 2, List.of(other))),
                 next(own(LEADER, INITIAL.members()), announced(moved("a2"), other, at(9, "removed"))));
     }
 
@@ -221,18 +222,18 @@ class TokenPlanTest {
         return plan.objection(plan.next(), List.of(probe)).isPresent();
     }
 
-    private static TokenStep next(OwnCluster own, TokenState state) {
+    private static PublisherStep next(OwnCluster own, TokenState state) {
         return new TokenPlan(own, state, TOKEN).next();
     }
 
     private static Kind reported(OwnCluster own, TokenState state) {
-        return assertInstanceOf(TokenStep.Report.class, next(own, state))
+        return assertInstanceOf(PublisherStep.Report.class, next(own, state))
                 .failure()
                 .kind();
     }
 
     private static List<MemberInfo> claimed(OwnCluster own, TokenState state) {
-        var step = assertInstanceOf(TokenStep.Claim.class, next(own, state));
+        var step = assertInstanceOf(PublisherStep.Claim.class, next(own, state));
         assertEquals(
                 Optional.empty(),
                 new PublicationRules(state).claim(OWN.sign(step.claim().lines())));
