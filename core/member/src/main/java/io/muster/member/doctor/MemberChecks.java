@@ -105,7 +105,7 @@ final class MemberChecks {
                             + member.info().hexId() + " URL");
         } else if (cluster.replacement() != null && cluster.replacement().predecessor() == id) {
             error("member-down", "is unreachable at " + peerUrls, "wait for its replacement to finish");
-        } else if (!member.caller().address().isEmpty()) {
+        } else if (!member.caller().address().isEmpty() && !hangs()) {
             error(
                     "member-down",
                     "runs and connects from " + member.caller().address() + ", but is unreachable at " + peerUrls,
@@ -166,12 +166,18 @@ final class MemberChecks {
     }
 
     // The source address of its connection is only a guess at its peer URL, as a router may have translated it.
+    // The connections of a member that hangs stay open.
+    private boolean hangs() {
+        return member.caller().dialFailure().orElse(null) instanceof DialFailure.Silent;
+    }
+
     private String moved() {
         String address = member.caller().address();
         String host = address.contains(":") ? "[" + address + "]" : address;
         String listed = member.info().peerUrls().getFirst();
         String guess = listed.replaceFirst("(?<=://).*(?=:\\d+$)", Matcher.quoteReplacement(host));
-        return "if its address has changed, run "
+        return "run etcdctl doctor again, because a member that has just begun to hang looks the same. Then, if its"
+                + " address has changed, run "
                 + (cluster.quorum()
                         ? "ETCDCTL_API=2 etcdctl member update " + member.info().hexId() + " "
                                 + (guess.equals(listed) ? "URL" : guess)

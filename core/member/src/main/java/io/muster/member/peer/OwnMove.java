@@ -24,6 +24,7 @@ final class OwnMove {
     private final Executor disk;
     private final String id;
     private @Nullable AddressSurvey last;
+    private List<String> listedAtLast = List.of();
     private boolean cleared;
     private boolean unrivalled;
     private @Nullable Long countedSince;
@@ -62,7 +63,19 @@ final class OwnMove {
         boolean moved = stage != Stage.SETTLED;
         Optional<Obstacle> found = stage == Stage.COPY ? Optional.of(copy()) : Optional.ofNullable(obstacle);
         boolean genuine = moved ? stage != Stage.COPY && unrivalled : found.isEmpty();
-        return new AddressStatus(genuine ? urls() : List.of(), moved, lacksPeers, found);
+        return new AddressStatus(
+                genuine ? urls() : List.of(),
+                moved,
+                lacksPeers,
+                found.filter(_ -> stage == Stage.COPY || !isRelisted()));
+    }
+
+    // The operator has followed the advice, and the next survey is still to come.
+    private boolean isRelisted() {
+        return last != null
+                && last.rival().orElse(null) instanceof Rival.Listed
+                && !listed().equals(listedAtLast)
+                && listed().equals(configured());
     }
 
     /// Whether the configured URLs may replace these in the log.
@@ -91,6 +104,7 @@ final class OwnMove {
 
     void judge(AddressSurvey survey, long now) {
         last = survey;
+        listedAtLast = listed();
         Stage stage = stage();
         Rival rival = survey.rival().orElse(null);
         boolean certain = isCertain(rival, now);

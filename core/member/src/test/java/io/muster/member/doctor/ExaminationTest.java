@@ -155,6 +155,9 @@ class ExaminationTest {
         assertTrue(down(new CallingPeer("", 0, Optional.of(new DialFailure.Silent(url))))
                 .remedy()
                 .contains("paused"));
+        assertTrue(down(new CallingPeer("10.0.0.9", 0, Optional.of(new DialFailure.Silent(url))))
+                .remedy()
+                .contains("paused"));
 
         Report other = new Report();
         other.connected = false;
