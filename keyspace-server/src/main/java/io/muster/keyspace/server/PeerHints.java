@@ -9,6 +9,7 @@ import io.muster.member.cluster.InitialCluster;
 import io.muster.member.peer.PeerSearch;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Gives a member the peer URLs in its flags, in the DNS or at its token, at which it may find members that have
@@ -60,7 +61,7 @@ final class PeerHints {
 
     private static List<String> inFlags(ClusterSource source) {
         return switch (source) {
-            case ClusterSource.Listed(InitialCluster listed) ->
+            case ClusterSource.Listed(InitialCluster listed, Optional<String> _) ->
                 listed.members().stream()
                         .flatMap(each -> each.peerUrls().stream())
                         .toList();

@@ -98,7 +98,10 @@ record ReplacementRehearsal(
     private Rehearsal askSource() throws InterruptedException {
         return switch (config.source()) {
             case ClusterSource.Discovery _, ClusterSource.Token _ -> askToken();
-            case ClusterSource.Listed(InitialCluster listed) -> directedBy(listed);
+            case ClusterSource.Listed(InitialCluster listed, Optional<String> _) ->
+                listed.named(config.name()).isPresent()
+                        ? directedBy(listed)
+                        : new Rehearsal.Astray("it does not name " + config.name());
             case ClusterSource.DnsRecords records -> askDns(records);
             case ClusterSource.Alone _, ClusterSource.V04Peers _ ->
                 new Rehearsal.Astray("--join=auto needs it, or the discovery of etcd 2 or 3");

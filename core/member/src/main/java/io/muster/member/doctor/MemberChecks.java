@@ -123,7 +123,8 @@ final class MemberChecks {
                     "has never started at " + peerUrls,
                     "start it"
                             + (cluster.commits()
-                                    ? " with " + join() + ". If that URL is wrong: ETCDCTL_API=2 etcdctl member update "
+                                    ? " with " + join()
+                                            + " and an empty data directory. If that URL is wrong: ETCDCTL_API=2 etcdctl member update "
                                             + member.info().hexId() + " URL. To retire it: " + remove
                                     : ""));
         } else {

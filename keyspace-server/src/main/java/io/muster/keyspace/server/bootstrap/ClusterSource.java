@@ -3,12 +3,19 @@ package io.muster.keyspace.server.bootstrap;
 import io.muster.member.cluster.InitialCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The source from which a member without data learns the founders of its cluster.
 public sealed interface ClusterSource {
     /// The configuration lists the founders.
-    record Listed(InitialCluster cluster) implements ClusterSource {}
+    ///
+    /// @param objection why this server may join, but not be an initial member
+    record Listed(InitialCluster cluster, Optional<String> objection) implements ClusterSource {
+        public Listed(InitialCluster cluster) {
+            this(cluster, Optional.empty());
+        }
+    }
 
     /// The configuration names no founders, so the member founds its own cluster.
     record Alone(InitialCluster cluster) implements ClusterSource {}

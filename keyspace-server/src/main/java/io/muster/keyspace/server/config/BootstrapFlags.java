@@ -161,9 +161,15 @@ final class BootstrapFlags {
             if (self.isEmpty()) {
                 faults.accept("couldn't find local name \"" + name + "\" in the initial cluster configuration"
                         + "; --initial-cluster is " + cluster.format());
-            } else if (!isSame(self.get().peerUrls(), peerUrls)) {
-                faults.accept("--initial-cluster must include " + format(name, peerUrls)
-                        + " given --initial-advertise-peer-urls=" + String.join(",", peerUrls));
+            } else if (!values.text("initial-cluster-state").equals("existing")
+                    && !isSame(self.get().peerUrls(), peerUrls)) {
+                String objection = "--initial-cluster must include " + format(name, peerUrls)
+                        + " given --initial-advertise-peer-urls=" + String.join(",", peerUrls);
+                if (values.text("join").equals("auto")) {
+                    // A replacement may have another address.
+                    return Optional.of(new ClusterSource.Listed(cluster, Optional.of(objection)));
+                }
+                faults.accept(objection);
             }
             return Optional.of(new ClusterSource.Listed(cluster));
         } catch (IllegalArgumentException e) {

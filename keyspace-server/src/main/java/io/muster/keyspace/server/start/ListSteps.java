@@ -37,6 +37,10 @@ final class ListSteps {
         if (settings.source() instanceof ClusterSource.V04Peers peers) {
             return V04Steps.next(in, peers);
         }
+        if (settings.source() instanceof ClusterSource.Listed listed
+                && listed.objection().isPresent()) {
+            return new StartStep.Refuse(listed.objection().get() + "; to replace that member, start the others first");
+        }
         Optional<MemberInfo> self = initial.named(settings.name());
         if (self.isEmpty()) {
             return new StartStep.Refuse(

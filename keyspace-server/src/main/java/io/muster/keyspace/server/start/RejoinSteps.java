@@ -28,9 +28,10 @@ final class RejoinSteps {
     /// Empty unless the cluster expects a new member at this server's peer URLs.
     static Optional<StartStep> next(StartInput in, MemberIdentity own) {
         StartSettings settings = in.settings();
-        List<MemberInfo> listed = settings.source() instanceof ClusterSource.Listed(InitialCluster cluster)
-                ? cluster.members()
-                : List.of();
+        List<MemberInfo> listed =
+                settings.source() instanceof ClusterSource.Listed(InitialCluster cluster, Optional<String> _)
+                        ? cluster.members()
+                        : List.of();
         List<String> urls = settings.withoutOwn(Stream.concat(
                 StartInput.peerUrls(listed),
                 StartInput.peerUrls(own.members().stream()

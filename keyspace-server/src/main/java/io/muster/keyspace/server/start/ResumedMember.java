@@ -78,7 +78,7 @@ public record ResumedMember(StartSettings settings, MemberIdentity identity) {
 
     private Optional<String> ignoredFlag() {
         return switch (settings.source()) {
-            case ClusterSource.Listed(InitialCluster listed)
+            case ClusterSource.Listed(InitialCluster listed, Optional<String> _)
             when listed.clusterId() != identity.clusterId() ->
                 urls(listed.members()).equals(urls(identity.members()))
                         ? Optional.of("--initial-cluster-token").filter(_ -> hasItsInitialMembers())

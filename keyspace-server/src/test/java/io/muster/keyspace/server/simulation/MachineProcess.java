@@ -113,7 +113,7 @@ final class MachineProcess {
             serving = new Serving(member, membership, new JoinDesk(member, scheduler, admission -> machines.checks()
                     .admits(member, admission)));
             member.report(() -> facts().with(member));
-            if (settings.source() instanceof ClusterSource.Listed(InitialCluster listed)) {
+            if (settings.source() instanceof ClusterSource.Listed(InitialCluster listed, Optional<String> _)) {
                 followList(member, listed);
             } else {
                 followToken(member);

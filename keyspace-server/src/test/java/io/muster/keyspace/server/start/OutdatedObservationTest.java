@@ -60,6 +60,36 @@ class OutdatedObservationTest {
     }
 
     @Test
+    void aReplacementAtAnAddressThatTheListLacksJoinsButNeverBootstraps() throws Exception {
+        String[] flags = {
+            "--initial-cluster=" + LIST,
+            "--initial-cluster-token=" + TOKEN,
+            "--join=auto",
+            "--initial-advertise-peer-urls=" + ScriptedStart.url("elsewhere")
+        };
+        var refusal = assertInstanceOf(StartStep.Refuse.class, new ScriptedStart("a", flags).runARound());
+        assertTrue(refusal.message().startsWith("--initial-cluster must include a="), refusal.message());
+
+        var start = new ScriptedStart("a", flags);
+        respond(start, B, A, B, C);
+
+        var wait = assertInstanceOf(StartStep.Wait.class, start.runARound());
+        assertTrue(wait.reason().contains("no leader"), wait.reason());
+    }
+
+    @Test
+    void anAddedMemberMayStartAtAnAddressThatTheListLacks() throws Exception {
+        var start = new ScriptedStart(
+                "a",
+                "--initial-cluster=" + LIST,
+                "--initial-cluster-state=existing",
+                "--initial-advertise-peer-urls=" + ScriptedStart.url("elsewhere"));
+        respond(start, B, new MemberInfo(A.id(), "", A.peerUrls(), List.of()), B, C);
+
+        assertInstanceOf(StartStep.Join.class, start.runARound());
+    }
+
+    @Test
     void nobodyRegistersAtARestoredTokenWhenItsClusterFallsSilent() throws Exception {
         var start = new ScriptedStart("a", DISCOVERY, "--join=auto");
         start.token = listed(B);
