@@ -194,13 +194,14 @@ class MembershipChangeTest {
     void addressesTravelThroughTheLogAndStay() {
         try (TestCluster cluster = TestCluster.startStable(root, 3, 5)) {
             long leader = cluster.awaitLeader();
-            // Nobody finds the one that moves there: a leader would be lost.
             long moved = leader % 3 + 1;
             long third = moved % 3 + 1;
-            List<String> urls = List.of("http://127.0.0.1:1", "http://127.0.0.1:2");
+            // It keeps its URL, because a link to an unlisted one may be closed.
+            List<String> urls = List.of(
+                    "http://127.0.0.1:1", peerUrls(cluster, leader, moved).getFirst());
             assertEquals(MemberVerdict.DONE, cluster.change(leader, new MemberChange.Move(moved, urls)));
             // A member that catches up from a snapshot does not learn the outcome of its own change. Without the moved
-            // member, whose links stay open, every quorum includes the third one, so it cannot fall behind.
+            // member, every quorum includes the third one, so it cannot fall behind.
             cluster.isolate(moved);
             write(cluster, third, 0, 1);
             assertEquals(MemberVerdict.PEER_URL_TAKEN, cluster.change(third, new MemberChange.Move(leader, urls)));
