@@ -47,7 +47,9 @@ final class AgreementSteps {
                     : new StartStep.Refuse(list.objection(fault.get())));
         }
         AgreementView view = look(in, list, self, state);
-        if (!view.formed().isEmpty()) {
+        // It may own the token, if the service was restored from a backup. It then reclaims it.
+        boolean contested = settings.hasToken() && view.showsOtherCluster();
+        if (!view.formed().isEmpty() && !contested) {
             return afterFormation(in, initial, self, view.formed(), Optional.empty());
         }
         if (view.original().isPresent()) {
@@ -62,7 +64,7 @@ final class AgreementSteps {
                     in, Membership.ofFounder(settings.member(self.get().id()), initial)));
         }
         var takeover = new TakeoverSteps(in, view);
-        Optional<StartStep> step = settings.hasToken() ? takeover.next() : Optional.empty();
+        Optional<StartStep> step = settings.hasToken() && !contested ? takeover.next() : Optional.empty();
         if (step.isPresent()) {
             return step;
         }

@@ -62,6 +62,17 @@ record AgreementView(InitialList list, AgreementReply.Waiting own, Map<String, A
                 .toList();
     }
 
+    /// Whether another cluster runs at a listed address, while none has begun to serve with this list.
+    boolean showsOtherCluster() {
+        return formed().stream().noneMatch(RunningCluster::hasStarted)
+                && StartInput.peerUrls(list.cluster().members())
+                        .anyMatch(url -> replies.get(url)
+                                        instanceof AgreementReply.NotWaiting(PeerProbe.Responding found)
+                                && found.cluster().hasStarted()
+                                && found.cluster().clusterId() != list.cluster().clusterId()
+                                && found.cluster().clusterId() != list.successorId());
+    }
+
     boolean isRefusedByTls() {
         return probes().anyMatch(PeerProbe.RefusedByTls.class::isInstance);
     }

@@ -58,7 +58,7 @@
 /// an acceptor's disk is neither rolled back nor running twice behind a partition. A service that shows new
 /// machines an empty token can always make them form a cluster of their own. Likewise, a machine that has
 /// lost its disk becomes an acceptor again if the service has lost the publication, shows an incomplete
-/// token, and no member responds at a registered address.
+/// token, and no member responds at a registered address. While one does, a takeover stands still.
 @NullMarked
 package io.muster.keyspace.server.start;
 

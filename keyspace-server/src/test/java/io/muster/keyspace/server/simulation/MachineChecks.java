@@ -29,6 +29,7 @@ final class MachineChecks {
 
     private final World world;
     private final Machines machines;
+    private final ReopenedToken reopened;
     private final Map<Long, Long> applied = new HashMap<>();
     // By member: when it has made progress while the network was whole.
     private final Map<Long, NavigableSet<Long>> progress = new HashMap<>();
@@ -45,6 +46,7 @@ final class MachineChecks {
     MachineChecks(World world, Machines machines) {
         this.world = world;
         this.machines = machines;
+        this.reopened = new ReopenedToken(world, machines);
         world.timeline().after(POLL_NANOS, this::watch);
     }
 
@@ -81,8 +83,14 @@ final class MachineChecks {
         }
     }
 
+    /// The start loop of a machine begins to observe anew.
+    void beginsRound(SimulatedMachine machine) {
+        reopened.beginsRound(machine);
+    }
+
     /// A machine starts a member that has no data yet.
     void starts(SimulatedMachine machine, Membership membership) {
+        reopened.starts(machine, membership);
         Set<Long> list = Set.copyOf(membership.founders());
         if (!lists.add(list)) {
             return;
@@ -134,6 +142,7 @@ final class MachineChecks {
     }
 
     private void watch() {
+        reopened.poll();
         for (SimulatedMember member : world.members()) {
             Long before = applied.put(member.id(), member.applied());
             if (!cut && before != null && before > 0 && member.applied() > before) {
@@ -153,9 +162,8 @@ final class MachineChecks {
         world.timeline().after(POLL_NANOS, this::watch);
     }
 
-    // A backup of an incomplete token is like a new token: it invites machines, and may name no member that they reach.
     private void excuseSecondCluster(List<SimulatedHistory> serving) {
-        if (!machines.discovery().wasReopened()) {
+        if (!reopened.excuses(serving)) {
             throw new Violation("two clusters serve, with the initial members "
                     + serving.getFirst().initialMembers() + " and "
                     + serving.getLast().initialMembers());

@@ -41,7 +41,7 @@ final class SimulatedDiscovery {
     private boolean seized;
     private boolean lost;
     private boolean hasForgotten;
-    private boolean wasReopened;
+    private @Nullable List<TokenValue> reopenedWith;
 
     /// The way of a request to the service and back.
     interface Call {
@@ -115,7 +115,9 @@ final class SimulatedDiscovery {
         lastDeletion = 0;
         wake(Optional.empty());
         hasForgotten |= !state().equals(before);
-        wasReopened |= !state().isFull() && !state().isLost() && !state().equals(before);
+        if (!state().isFull() && !state().isLost() && !state().equals(before)) {
+            reopenedWith = state().registrations();
+        }
         lost |= before.published().isPresent() && state().published().isEmpty();
     }
 
@@ -154,7 +156,13 @@ final class SimulatedDiscovery {
 
     /// Whether a backup has brought the token back with room for registrations that had been taken.
     boolean wasReopened() {
-        return wasReopened;
+        return reopenedWith != null;
+    }
+
+    /// Whether that backup has a registration with this peer URL.
+    boolean wasReopenedWith(String peerUrl) {
+        return reopenedWith != null
+                && reopenedWith.stream().anyMatch(value -> value.text().endsWith("=" + peerUrl));
     }
 
     private TokenValue get(TokenKey key) {

@@ -38,6 +38,7 @@ record SimulatedHost(Machines machines, SimulatedMachine machine, MachineProcess
 
     @Override
     public CompletableFuture<LocalData> readData() {
+        machines.checks().beginsRound(machine);
         return requests.local(() -> {
             MachineFiles files = machine.files();
             return new LocalData(
