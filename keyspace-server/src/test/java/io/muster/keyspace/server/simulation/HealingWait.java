@@ -108,7 +108,8 @@ record HealingWait(World world, Machines machines) {
         return machines.discovery().state().published().isPresent();
     }
 
-    // Whether an initial member is still where every machine looks for it.
+    // Whether an initial member is still where every machine looks for it. One that a script has stopped
+    // cannot respond, and the script waits for a leader.
     private boolean hasFixedPoint() {
         List<MemberInfo> registered = machines.discovery()
                 .state()
@@ -117,6 +118,7 @@ record HealingWait(World world, Machines machines) {
                 .orElse(List.of());
         return machines.all().stream().filter(machine -> !machine.isLost()).anyMatch(machine -> machine.member()
                 .map(member -> !machine.hasMoved()
+                        && !machine.isScripted()
                         && member.history().initialMembers().contains(member.id())
                         && !member.history().isRemoved(member.id()))
                 .orElseGet(() -> registered.stream()
