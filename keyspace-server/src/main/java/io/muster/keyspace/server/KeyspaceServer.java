@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class KeyspaceServer implements RunningServer {
     private final ServerConfig config;
     private final MemberLaunch launch;
+    private final int removalStatus;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     // During a repair, the run that has ended.
@@ -53,9 +54,10 @@ public final class KeyspaceServer implements RunningServer {
     private boolean closing;
     private @Nullable Thread repairing;
 
-    private KeyspaceServer(MemberLaunch launch, ServingMember first) {
+    private KeyspaceServer(MemberLaunch launch, ServingMember first, int removalStatus) {
         this.config = launch.config();
         this.launch = launch;
+        this.removalStatus = removalStatus;
         this.current = first;
     }
 
@@ -74,13 +76,19 @@ public final class KeyspaceServer implements RunningServer {
     ///
     /// @param sockets closed together with the member
     static KeyspaceServer start(MemberLaunch launch, ClientSockets sockets) throws StartFailure, InterruptedException {
+        return start(launch, sockets, OwnRemoval.EXIT_STATUS);
+    }
+
+    /// The same, with the exit status after the member's removal.
+    static KeyspaceServer start(MemberLaunch launch, ClientSockets sockets, int removalStatus)
+            throws StartFailure, InterruptedException {
         Membership membership = launch.membership();
         log().info(
                         "starting member {} in cluster {}",
                         membership.self().hexId(),
                         Long.toHexString(membership.clusterId()));
         ServingMember first = launch.start(sockets);
-        KeyspaceServer server = new KeyspaceServer(launch, first);
+        KeyspaceServer server = new KeyspaceServer(launch, first, removalStatus);
         server.serve(first);
         return server;
     }
@@ -179,7 +187,7 @@ public final class KeyspaceServer implements RunningServer {
 
     private void recordRemoval() {
         OwnRemoval.record(config.dataDir());
-        exitStatus = OwnRemoval.EXIT_STATUS;
+        exitStatus = removalStatus;
     }
 
     private synchronized void stopServing() {
@@ -207,7 +215,7 @@ public final class KeyspaceServer implements RunningServer {
                 }
             }
             if (e instanceof StartFailure refusal && refusal.exitCode() == OwnRemoval.EXIT_STATUS) {
-                exitStatus = OwnRemoval.EXIT_STATUS;
+                exitStatus = removalStatus;
                 // Closing waits for this thread.
                 var _ = CompletableFuture.runAsync(this::stopForGood);
                 return;
@@ -264,7 +272,7 @@ public final class KeyspaceServer implements RunningServer {
             log().warn("unless this member was removed or replaced on purpose, keep a copy of its data-dir: after"
                     + " etcdctl recover or --force-new-cluster, the cluster may lack writes that this one has");
         }
-        if (exitStatus != 0 && config.pod().isEmpty()) {
+        if (exitStatus == OwnRemoval.EXIT_STATUS && config.pod().isEmpty()) {
             log().warn("this member will not start again; {}", ResumedMember.remedyOfRemoved(config.dataDir()));
         }
         close();

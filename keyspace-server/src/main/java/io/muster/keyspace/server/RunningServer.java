@@ -107,10 +107,12 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
             }
             start.close();
             return switch (outcome) {
-                case StartStep.Resume(Membership membership) -> {
+                case StartStep.Resume(Membership membership, int removalStatus) -> {
                     MemberMode own = MemberMode.resume(config, tls, !origin.isEmpty(), mode);
                     yield KeyspaceServer.start(
-                            new MemberLaunch(config, membership, tls, own, written, machine, repairLimit), sockets);
+                            new MemberLaunch(config, membership, tls, own, written, machine, repairLimit),
+                            sockets,
+                            removalStatus);
                 }
                 case StartStep.NewMember member -> {
                     ProxyConversion.clear(config.dataDir());

@@ -28,16 +28,7 @@ final class RejoinSteps {
     /// Empty unless the cluster expects a new member at this server's peer URLs.
     static Optional<StartStep> next(StartInput in, MemberIdentity own) {
         StartSettings settings = in.settings();
-        List<MemberInfo> listed =
-                settings.source() instanceof ClusterSource.Listed(InitialCluster cluster, Optional<String> _)
-                        ? cluster.members()
-                        : List.of();
-        List<String> urls = settings.withoutOwn(Stream.concat(
-                StartInput.peerUrls(listed),
-                StartInput.peerUrls(own.members().stream()
-                        .filter(member -> member.id() != own.memberId())
-                        .toList())));
-        Optional<RunningCluster> first = responses(in, urls)
+        Optional<RunningCluster> first = responses(in, own)
                 .filter(view -> expectsNewMember(settings, own, view))
                 .findFirst();
         if (first.isEmpty()) {
@@ -95,8 +86,24 @@ final class RejoinSteps {
         return Optional.of(in.change(new StartEffect.SetDataAside()));
     }
 
+    /// Whether no peer has said if the cluster expects a new member here. A removal is then not final, because
+    /// the next start may learn that.
+    static boolean isUnanswered(StartInput in, MemberIdentity own) {
+        return responses(in, own).noneMatch(view -> view.clusterId() == own.clusterId());
+    }
+
     // A restart must not wait for its slowest peer. The refusal of a removed member is final, so that one asks all.
-    private static Stream<RunningCluster> responses(StartInput in, List<String> urls) {
+    private static Stream<RunningCluster> responses(StartInput in, MemberIdentity own) {
+        StartSettings settings = in.settings();
+        List<MemberInfo> listed =
+                settings.source() instanceof ClusterSource.Listed(InitialCluster cluster, Optional<String> _)
+                        ? cluster.members()
+                        : List.of();
+        List<String> urls = settings.withoutOwn(Stream.concat(
+                StartInput.peerUrls(listed),
+                StartInput.peerUrls(own.members().stream()
+                        .filter(member -> member.id() != own.memberId())
+                        .toList())));
         return in.data().removed() || urls.isEmpty()
                 ? Sighting.running(in.probe(urls), Set.of()).stream()
                 : in.need(new StartQuery.AskAnyPeer(urls, true)).stream();

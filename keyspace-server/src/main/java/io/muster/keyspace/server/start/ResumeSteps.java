@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.start;
 
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.cluster.Membership;
 import io.muster.storage.MemberIdentity;
@@ -16,6 +17,7 @@ final class ResumeSteps {
             return in.change(new StartEffect.SetDataAside());
         }
         Optional<LocalData.StoredMember> stored = in.data().member();
+        int removalStatus = StartStep.Refuse.FINAL;
         if (stored.isPresent()
                 && settings.existing()
                 && !isPod
@@ -25,9 +27,14 @@ final class ResumeSteps {
             if (rejoin.isPresent()) {
                 return rejoin.get();
             }
+            if (RejoinSteps.isUnanswered(in, stored.get().identity())) {
+                removalStatus = StartFailure.REFUSED;
+            }
         }
         if (stored.isEmpty() || (in.data().removed() && !settings.forceNewCluster())) {
-            return ResumedMember.refusalOfRemoved(settings.dataDir());
+            return new StartStep.Refuse(
+                    removalStatus,
+                    ResumedMember.refusalOfRemoved(settings.dataDir()).message());
         }
         LocalData.StoredMember member = stored.get();
         MemberIdentity identity = member.identity();
@@ -60,7 +67,7 @@ final class ResumeSteps {
         for (String warning : resumed.warnings()) {
             in.report(StartStep.Level.WARNING, warning);
         }
-        return new StartStep.Resume(membership);
+        return new StartStep.Resume(membership, removalStatus);
     }
 
     // Keeps the member from publishing a new peer URL that its configuration contradicts.

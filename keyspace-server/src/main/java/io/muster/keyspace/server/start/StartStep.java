@@ -34,7 +34,9 @@ public sealed interface StartStep
     sealed interface Outcome extends StartStep {}
 
     /// Runs the member in the data directory.
-    record Resume(Membership membership) implements Outcome {}
+    ///
+    /// @param removalStatus the exit status if the member learns that it was removed
+    record Resume(Membership membership, int removalStatus) implements Outcome {}
 
     /// Starts a member that has no data yet.
     sealed interface NewMember extends Outcome {

@@ -55,6 +55,7 @@ final class MachineProcess {
     private final NavigableSet<String> callers = new TreeSet<>();
     private AgreementReply.@Nullable Waiting announced;
     private @Nullable Serving serving;
+    private int removalStatus = StartStep.Refuse.FINAL;
 
     private record Serving(Member member, Membership membership, JoinDesk desk) {}
 
@@ -75,6 +76,10 @@ final class MachineProcess {
         return scheduler;
     }
 
+    int removalStatus() {
+        return removalStatus;
+    }
+
     void start() {
         // A member must not start within a task of an event loop.
         var _ = loop.run()
@@ -93,7 +98,10 @@ final class MachineProcess {
 
     private void carryOut(StartStep.Outcome outcome) {
         switch (outcome) {
-            case StartStep.Resume(Membership membership) -> serve(membership);
+            case StartStep.Resume(Membership membership, int status) -> {
+                removalStatus = status;
+                serve(membership);
+            }
             case StartStep.NewMember member -> serve(member.membership());
             case StartStep.Proxy(List<String> peerUrls, boolean standsBy) -> {
                 machine.report("is a proxy");

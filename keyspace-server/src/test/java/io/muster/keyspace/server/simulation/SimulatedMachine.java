@@ -14,6 +14,7 @@ import io.muster.member.peer.PeerNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -318,7 +319,7 @@ final class SimulatedMachine {
             member.loseDisk();
             member = null;
         }
-        exit(hadData ? StartStep.Refuse.FINAL : 0, "its member was removed");
+        exit(hadData ? Objects.requireNonNull(process).removalStatus() : 0, "its member was removed");
     }
 
     void exit(int status, String reason) {
