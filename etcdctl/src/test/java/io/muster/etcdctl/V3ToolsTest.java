@@ -50,7 +50,8 @@ class V3ToolsTest {
         assertEquals(
                 "OK\n", member.run("put socket --endpoints " + socket, large).out());
         assertEquals(large + "\n", member.ok("get socket --print-value-only --endpoints " + socket));
-        assertTrue(member.ok("doctor --endpoints " + socket).endsWith("\nno problems found, but no fault tolerance\n"));
+        String diagnosis = member.ok("doctor --endpoints " + socket);
+        assertTrue(diagnosis.endsWith("\nno problems found, but no fault tolerance\n"), diagnosis);
         assertEquals(
                 "socket\n\n",
                 member.ok("get socket --keys-only --endpoints=:"
