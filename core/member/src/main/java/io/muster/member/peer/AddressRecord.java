@@ -51,6 +51,11 @@ record AddressRecord(Phase phase, List<String> configured, List<String> used, lo
         return new AddressRecord(Phase.CHANGED, configured, used, 0);
     }
 
+    /// The record of a directory that is to take its member's place at these URLs.
+    AddressRecord movingFrom(List<String> listed) {
+        return new AddressRecord(Phase.CHANGED, configured, newest(configured, listed, used), 0);
+    }
+
     AddressRecord asCopy() {
         return new AddressRecord(Phase.COPY, configured, used, 0);
     }

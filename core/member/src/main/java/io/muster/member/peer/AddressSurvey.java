@@ -3,6 +3,7 @@ package io.muster.member.peer;
 import io.muster.member.peer.AddressReport.Evidence;
 import io.muster.member.peer.AddressReport.Seen;
 import io.muster.member.peer.AddressReport.Stage;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -126,6 +127,21 @@ final class AddressSurvey {
                                 .flatMap(url -> doubtAt(url).map(reason -> new Rival.Possible(url, reason)).stream()))
                 .<Rival>flatMap(each -> each)
                 .findFirst();
+    }
+
+    /// For a process without data: the URLs to which its member had moved, if nothing runs as it there. A new
+    /// machine begins under that ID when it reaches no member at the initial addresses. It has no data that
+    /// could be outdated, and counts no sooner than a member that has lost its disk.
+    Optional<List<String>> vacatedListing() {
+        List<String> newest = newestListing();
+        boolean vacated = own.index() == 0
+                && own.history() == 0
+                && !newest.isEmpty()
+                && Collections.disjoint(newest, own.urls())
+                && real(newest).stream().allMatch(url -> doubtAt(url).isEmpty())
+                && found().stream()
+                        .noneMatch(each -> each.report.member() == own.member() && newest.contains(each.url));
+        return vacated ? Optional.of(newest) : Optional.empty();
     }
 
     private List<String> newestListing() {

@@ -108,7 +108,10 @@ final class OwnMove {
         Stage stage = stage();
         Rival rival = survey.rival().orElse(null);
         boolean certain = isCertain(rival, now);
-        if (stage == Stage.SETTLED) {
+        Optional<List<String>> vacated = survey.vacatedListing().filter(_ -> residence.followsFlags());
+        if (stage == Stage.SETTLED && vacated.isPresent()) {
+            save(residence.addresses().movingFrom(vacated.get()));
+        } else if (stage == Stage.SETTLED) {
             report(rival != null && (certain || rival instanceof Rival.Listed) ? describe(rival) : null, now);
         } else if (stage != Stage.COPY && rival != null && certain) {
             LOG.error(

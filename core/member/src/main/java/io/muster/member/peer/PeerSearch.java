@@ -146,7 +146,11 @@ public final class PeerSearch {
     /// Takes another process's report as a hint, and returns this member's.
     synchronized AddressReport respond(AddressReport theirs) {
         boolean moves = theirs.stage() == Stage.CHECKING || theirs.stage() == Stage.MOVING;
-        if (moves && theirs.clusterId() == settings.clusterId() && theirs.member() != settings.selfId()) {
+        // A member without data may know only addresses that the others have left.
+        boolean hasMoved = cluster.appliedIndex() == 0
+                && theirs.stage() == Stage.SETTLED
+                && !cluster.peerUrls(theirs.member()).containsAll(theirs.urls());
+        if ((moves || hasMoved) && theirs.clusterId() == settings.clusterId() && theirs.member() != settings.selfId()) {
             for (String url : usable(theirs.urls().stream())) {
                 announce(new Seen(theirs.member(), theirs.process(), url, Evidence.ANNOUNCED));
             }
