@@ -1,8 +1,6 @@
 package io.muster.keyspace.server.token;
 
-import io.muster.member.token.TokenFailure;
 import io.muster.member.token.TokenKey;
-import io.muster.member.token.TokenService;
 import io.muster.member.token.TokenValue;
 import java.util.List;
 
