@@ -119,9 +119,9 @@ class StoredByOlderBuildsTest {
             assertContains(json("'perm':[{'key':'%s'}]", "/a"), v3(servers, place, "auth/role/get", "'role':'reader'"));
 
             assertEquals(201, servers.put(place, "/new", "1"));
-            // Publishing the member's new client URL takes an index too, before or after this write.
+            // The member's new client URL and its new peer URL each take an index, before or after this write.
             String created = answer(servers, place, "/new");
-            assertTrue(created.matches("(?s).*\"createdIndex\":3[89]}.*"), created);
+            assertTrue(created.matches("(?s).*\"createdIndex\":(38|39|40)}.*"), created);
             assertContains(json("'revision':'9'"), v3(servers, place, "kv/put", "'key':'%s'", "/new"));
 
             assertContains("header", v3(servers, place, "auth/enable", ""));
