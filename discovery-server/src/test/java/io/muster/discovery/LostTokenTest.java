@@ -179,7 +179,10 @@ class LostTokenTest {
                 "a full token with a publication",
                 Duration.ofMinutes(1),
                 () -> remote.read().get(),
-                state -> state.isFull() && state.published().isPresent());
+                // A read takes several requests, so it can mix the states before and during a rebuild.
+                state -> state.isFull()
+                        && state.published().isPresent()
+                        && state.equals(remote.read().join()));
     }
 
     private static TokenService remote(TokenKind.Issued token) throws Exception {
