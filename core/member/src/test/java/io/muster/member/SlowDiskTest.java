@@ -1,5 +1,6 @@
 package io.muster.member;
 
+import static io.muster.keyspace.membership.ClusterRecord.LATEST_VERSION;
 import static io.muster.member.TestCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -30,8 +31,7 @@ class SlowDiskTest {
     @Test
     void aLeaderStaysWhenAllDisksAreSlow() {
         try (TestCluster cluster = TestCluster.startStable(root, 3)) {
-            long leader = cluster.awaitLeader();
-            cluster.set(leader, "/a", "1");
+            long leader = awaitIdleLeader(cluster);
             RaftStatus before = cluster.member(leader).status();
             cluster.ids().forEach(id -> cluster.disk(id).forceTime = SLOW);
             assertInstanceOf(Event.class, cluster.set(leader, "/slow", "1"));
@@ -46,8 +46,7 @@ class SlowDiskTest {
     @Test
     void aLeaderKeepsFollowersWhoseDisksAreSlow() {
         try (TestCluster cluster = TestCluster.startStable(root, 3)) {
-            long leader = cluster.awaitLeader();
-            cluster.set(leader, "/a", "1");
+            long leader = awaitIdleLeader(cluster);
             long term = cluster.member(leader).status().term();
             cluster.ids().stream().filter(id -> id != leader).forEach(id -> cluster.disk(id).forceTime = SLOW);
             assertInstanceOf(Event.class, cluster.set(leader, "/slow", "1"));
@@ -77,6 +76,17 @@ class SlowDiskTest {
             assertNotEquals(hung, cluster.member(other).status().leaderId());
             eventually("an outcome, or the end of patience", lost::isDone);
         }
+    }
+
+    // Each entry in flight would add a slow fsync to the next write, and three exceed the request timeout.
+    private static long awaitIdleLeader(TestCluster cluster) {
+        long leader = cluster.awaitLeader();
+        eventually("the cluster version", () -> cluster.member(leader).cluster().version() == LATEST_VERSION);
+        assertInstanceOf(Event.class, cluster.set(leader, "/a", "1"));
+        eventually("all members to apply the log", () -> cluster.ids().stream()
+                .allMatch(id -> cluster.member(id).status().index()
+                        == cluster.member(leader).status().index()));
+        return leader;
     }
 
     private static void awaitSlow(TestCluster cluster, long id) {
