@@ -46,7 +46,8 @@ final class DoctorCommand {
     private static final String NO_ROUTE = "it is not the client URL of a current Muster member";
     private static final String ONLY_GRPC = "the member is running, but this address serves only gRPC";
     private static final String LATE =
-            "check whether its machine is reachable, and whether the member or this machine is paused or overloaded; or correct --endpoints";
+            "a member responds only once it has found and joined its cluster; node-agent status or its log says what it waits for."
+                    + " Otherwise check whether its machine is reachable, and whether the member or this machine is paused or overloaded; or correct --endpoints";
     private static final int ATTEMPTS = 3;
     // Longer than a member reuses its diagnosis.
     private static final Duration PAUSE = Duration.ofMillis(1100);

@@ -121,7 +121,7 @@ final class MemberChecks {
             error(
                     "member-down",
                     "has never started at " + peerUrls,
-                    "start it"
+                    "if its process runs, it waits to join, and node-agent status or its log says why. Otherwise start it"
                             + (cluster.commits()
                                     ? " with " + join()
                                             + " and an empty data directory. If that URL is wrong: ETCDCTL_API=2 etcdctl member update "
@@ -131,7 +131,7 @@ final class MemberChecks {
             error(
                     "member-down",
                     "is unreachable at " + peerUrls,
-                    "start its service; if that is started, node-agent status on its machine shows a restart loop or a changed address"
+                    "start its service; if that is started, node-agent status on its machine or its log shows what it waits for, a restart loop or a changed address"
                             + (cluster.commits()
                                     ? ". If its data is lost, start it with " + join()
                                             + ". If its machine is lost, a new one with join: auto replaces it: at once with the same name or peer URL, otherwise after join-replace-after. To retire it: "

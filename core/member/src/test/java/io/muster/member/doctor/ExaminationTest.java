@@ -143,6 +143,23 @@ class ExaminationTest {
     }
 
     @Test
+    void allowsThatAnAbsentMemberWaitsInItsStart() {
+        var added = new Examination.Observed(
+                new MemberInfo(3, "", List.of("http://m3:2380"), List.of()), false, CallingPeer.UNKNOWN, null, 0, 0);
+        var members = List.of(new Report().as(1), new Report().as(2), added);
+        for (boolean quorum : List.of(true, false)) {
+            String remedy = examine(quorum, INDEX, Divergence.NONE, Set.of(1L, 2L), members, 3, null).stream()
+                    .filter(found -> found.problem().contains("has never started"))
+                    .findFirst()
+                    .orElseThrow()
+                    .remedy();
+            assertTrue(remedy.startsWith("if its process runs, it waits to join"), remedy);
+            assertEquals(quorum, remedy.contains("an empty data directory"), remedy);
+        }
+        assertTrue(down(CallingPeer.UNKNOWN).remedy().contains("what it waits for"));
+    }
+
+    @Test
     void advisesNoStartOrRemovalOfAMemberThatRuns() {
         String url = "https://m3:2380";
         var advice = new TlsAdvice("its clock is wrong", "correct it");

@@ -77,6 +77,11 @@ public final class StartLoop {
     }
 
     private <A> void send(StartRequest<A> request, LocalData data) {
+        if (request instanceof StartQuery.WatchToken && !reported.isEmpty()) {
+            // A watch may last for ever, and the earlier reason no longer holds.
+            reported = "";
+            host.progress("waiting for the other initial members to register at the token");
+        }
         await(request.sendTo(host), result -> {
             seen = seen.with(request, result, scheduler.nanoTime());
             decide(data);
@@ -119,9 +124,9 @@ public final class StartLoop {
             case RISING, WARNING -> {
                 boolean warns = volume == WaitCause.Volume.WARNING || !changed;
                 host.log(warns ? StartStep.Level.WARNING : StartStep.Level.INFO, reason);
-                host.progress(reason);
             }
         }
+        host.progress(reason);
     }
 
     private <A> void await(CompletableFuture<A> result, Consumer<A> next) {

@@ -254,6 +254,22 @@ class DiscoveryJoinTest {
     }
 
     @Test
+    void progressNamesAnOutageOnlyWhileItLasts() throws Exception {
+        service.on(size(), text(503, "down"), value("_config/size", "2", 5))
+                .on(listing(), listingOf(7), listingOf(20, self, N1, 9))
+                .on(creation(), event("create", self, N1, 9))
+                .on(arrival(9), event("create", self, N1, 9))
+                .on(nextArrival(21), event("create", "c3", N3, 33));
+        List<String> shown = new ArrayList<>();
+
+        assertInstanceOf(StartStep.Bootstrap.class, StartProgress.observe(shown::add, () -> join(service.url())));
+
+        assertEquals(2, shown.size(), shown.toString());
+        assertTrue(shown.getFirst().endsWith("it answered 503"), shown.toString());
+        assertTrue(shown.getLast().startsWith("waiting for the other initial members"), shown.toString());
+    }
+
+    @Test
     void registrationWhoseAnswerWasLostIsLookedUp() throws Exception {
         service.on(size(), value("_config/size", "1", 5))
                 .on(listing(), listingOf(7), listingOf(9, self, N1, 8))
