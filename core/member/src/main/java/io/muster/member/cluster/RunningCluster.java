@@ -117,25 +117,40 @@ public record RunningCluster(
         return first.isPresent() ? first : ask(http, List.of(url), SECOND_PATIENCE, log);
     }
 
-    /// The members in `wanted` with their ids in this cluster, matched by their peer URLs.
+    /// The members in `wanted` with their ids in this cluster, matched by their peer URLs. One that has
+    /// started may have moved since the list was written, so its name counts if the URLs do not match.
     ///
     /// @throws IllegalArgumentException in etcd's words when the members differ
     public List<MemberInfo> identify(InitialCluster wanted) {
-        List<MemberInfo> here = members.stream().sorted(BY_PEER_URLS).toList();
-        List<MemberInfo> there = wanted.members().stream().sorted(BY_PEER_URLS).toList();
-        if (here.size() != there.size()) {
+        if (members.size() != wanted.members().size()) {
             throw new IllegalArgumentException("member count is unequal");
         }
+        return match(wanted.members())
+                .or(() ->
+                        match(wanted.members().stream().map(this::atPresentUrls).toList()))
+                .orElseThrow(() -> new IllegalArgumentException("unmatched member while checking PeerURLs"));
+    }
+
+    private MemberInfo atPresentUrls(MemberInfo wanted) {
+        List<MemberInfo> named = members.stream()
+                .filter(member -> !member.name().isEmpty() && member.name().equals(wanted.name()))
+                .toList();
+        return named.size() == 1 ? named.getFirst() : wanted;
+    }
+
+    private Optional<List<MemberInfo>> match(List<MemberInfo> wanted) {
+        List<MemberInfo> here = members.stream().sorted(BY_PEER_URLS).toList();
+        List<MemberInfo> there = wanted.stream().sorted(BY_PEER_URLS).toList();
         List<MemberInfo> identified = new ArrayList<>();
         for (int i = 0; i < here.size(); i++) {
             MemberInfo known = here.get(i);
             if (!sorted(known).equals(sorted(there.get(i)))) {
-                throw new IllegalArgumentException("unmatched member while checking PeerURLs");
+                return Optional.empty();
             }
             identified.add(new MemberInfo(
                     known.id(), there.get(i).name(), known.peerUrls(), known.clientUrls(), known.learner()));
         }
-        return List.copyOf(identified);
+        return Optional.of(List.copyOf(identified));
     }
 
     /// The member with this id.

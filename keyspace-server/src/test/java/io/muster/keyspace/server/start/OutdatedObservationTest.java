@@ -151,6 +151,34 @@ class OutdatedObservationTest {
         assertTrue(start.effects.contains(new StartEffect.SetDataAside()));
     }
 
+    @Test
+    void aMemberThatWasAddedAgainJoinsAlthoughAnotherHasMoved() throws Exception {
+        var moved = new MemberInfo(C.id(), "c", List.of(url("moved")), C.clientUrls());
+        ScriptedStart start = withData(true);
+        respond(start, B, ADDED, B, moved);
+        respond(start, C, ADDED, B, moved);
+        var there = (PeerProbe.Responding) start.probes.remove(url("c"));
+        start.probes.put(url("moved"), new PeerProbe.Responding(url("moved"), there.cluster()));
+        var _ = start.runARound();
+        assertTrue(start.effects.contains(new StartEffect.SetDataAside()));
+
+        var emptied = new ScriptedStart("a", "--initial-cluster=" + LIST, "--initial-cluster-state=existing");
+        respond(emptied, B, ADDED, B, moved);
+
+        var join = assertInstanceOf(StartStep.Join.class, emptied.runARound());
+        assertEquals(ADDED.id(), join.membership().self().id());
+        assertTrue(join.membership().members().contains(moved));
+    }
+
+    @Test
+    void aMovedMemberThatHasLostItsDataDoesNotReturnUnderItsId() throws Exception {
+        var start = new ScriptedStart("a", "--initial-cluster=" + LIST, "--initial-cluster-state=existing");
+        respond(start, B, new MemberInfo(A.id(), "a", List.of(url("moved")), A.clientUrls()), B, C);
+
+        var refusal = assertInstanceOf(StartStep.Refuse.class, start.runARound());
+        assertTrue(refusal.message().contains("has already been started"), refusal.message());
+    }
+
     private static MemberInfo started(String name) {
         return new MemberInfo(
                 INITIAL.named(name).orElseThrow().id(),
