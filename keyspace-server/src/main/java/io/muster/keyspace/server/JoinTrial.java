@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Asks voters for the plan of a join, with the credentials and the TLS files of `--join`. That changes
-/// nothing.
-record JoinTrial(ServerConfig config, JoinSettings settings) {
+/// nothing. Only the voter's own response counts, because its client URL may lead to another server.
+record JoinTrial(ServerConfig config, JoinSettings settings, long clusterId, long history) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /// Empty if each of them would hear a new machine. Any may become the leader, which alone offers a lost
@@ -53,13 +53,13 @@ record JoinTrial(ServerConfig config, JoinSettings settings) {
                 Optional.of(new Rehearsal.Rejected("member " + voter.name() + " has no client URL that it could use"));
         for (String url : voter.clientUrls()) {
             if (obstacle.isPresent() && (url.startsWith("https:") || (!secure && url.startsWith("http:")))) {
-                obstacle = at(http, url);
+                obstacle = at(http, voter, url);
             }
         }
         return obstacle;
     }
 
-    private Optional<Rehearsal> at(WebClient http, String url) throws InterruptedException {
+    private Optional<Rehearsal> at(WebClient http, MemberInfo voter, String url) throws InterruptedException {
         byte[] login = settings.login().getBytes(StandardCharsets.UTF_8);
         WebRequest request = WebRequest.of(
                         "POST",
@@ -74,10 +74,18 @@ record JoinTrial(ServerConfig config, JoinSettings settings) {
                                         "Basic " + Base64.getEncoder().encodeToString(login)))
                 .within(TIMEOUT);
         try {
-            int status = http.send(request).status();
+            var response = http.send(request);
+            int status = response.status();
+            boolean genuine = JoinProtocol.responder(clusterId, history, voter.id())
+                    .equals(response.header(JoinProtocol.RESPONDER_HEADER));
             return switch (status) {
                 // The rules have decided, which HealingChecks judges for each possible loss.
-                case 200, 409, JoinProtocol.NO_PLACE -> Optional.empty();
+                case 200, 409, JoinProtocol.NO_PLACE ->
+                    genuine
+                            ? Optional.empty()
+                            : Optional.of(new Rehearsal.Unfinished(
+                                    "the server at " + url + " does not identify itself as member " + voter.name()
+                                            + "; correct that member's --advertise-client-urls, or upgrade it"));
                 case 401 -> Optional.of(new Rehearsal.Rejected(url + " requires the credentials of a root user"));
                 case 403 -> Optional.of(new Rehearsal.Rejected(url + " requires the cluster secret, or serves no API"));
                 default -> Optional.of(new Rehearsal.Unfinished(url + " responds with status " + status));

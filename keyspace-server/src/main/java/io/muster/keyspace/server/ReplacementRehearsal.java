@@ -75,7 +75,8 @@ record ReplacementRehearsal(
             if (!(found instanceof Rehearsal.Directed(long clusterId, List<String> peerUrls))) {
                 return found;
             }
-            Optional<Rehearsal> obstacle = new JoinTrial(config, settings).obstacle(otherVoters());
+            Optional<Rehearsal> obstacle =
+                    new JoinTrial(config, settings, member.clusterId(), member.history()).obstacle(otherVoters());
             return obstacle.isPresent() ? obstacle.get() : new Rehearsal.Directed(clusterId, withAliases(peerUrls));
         } catch (InterruptedException e) {
             return new Rehearsal.Unfinished("it was interrupted");

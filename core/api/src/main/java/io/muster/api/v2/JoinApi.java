@@ -44,6 +44,8 @@ record JoinApi(MemberView member, RefusedNamesakes namesakes, Audience audience)
     }
 
     private JoinAdmission admission(Exchange exchange) {
+        String self = JoinProtocol.responder(member.clusterId(), member.history(), member.id());
+        exchange.response().getHeaders().put(JoinProtocol.RESPONDER_HEADER, self);
         var admin = new AdminChange(member, exchange);
         return new JoinAdmission(
                 member,

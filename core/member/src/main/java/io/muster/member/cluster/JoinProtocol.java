@@ -24,6 +24,9 @@ public final class JoinProtocol {
     /// The status for an [Applicant] while no place is open.
     public static final int NO_PLACE = 412;
 
+    /// Names the [#responder] of each request that the join rules have decided.
+    public static final String RESPONDER_HEADER = "X-Muster-Responder";
+
     private static final ObjectMapper JSON = new ObjectMapper()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(
@@ -83,6 +86,11 @@ public final class JoinProtocol {
 
     /// The new member's ID, and all members including it.
     public record Admitted(long id, List<MemberInfo> members) {}
+
+    /// Tells a member from any other server at its address. A forced copy of it has another history.
+    public static String responder(long clusterId, long history, long memberId) {
+        return Long.toHexString(clusterId) + "/" + Long.toHexString(history) + "/" + Long.toHexString(memberId);
+    }
 
     public static String write(Record message) {
         return JSON.valueToTree(message).toString();
