@@ -1,8 +1,11 @@
 package io.muster.consensus;
 
+import io.microraft.report.RaftGroupMembers;
 import io.muster.storage.LogRecord;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// A look into the engine's log, for simulations.
 public final class LogProbe {
@@ -32,9 +35,20 @@ public final class LogProbe {
 
     /// The voters that it counts on, also by a change that is not committed yet.
     public Set<Long> voters() {
+        return votersOf(node.node().getEffectiveMembers());
+    }
+
+    /// The voters that follow from the entries up to this one; empty if it has forgotten them.
+    public Optional<Set<Long>> votersAt(long index) {
+        return Stream.of(node.node().getEffectiveMembers(), node.node().getCommittedMembers())
+                .filter(group -> group.getLogIndex() <= index)
+                .findFirst()
+                .map(LogProbe::votersOf);
+    }
+
+    private static Set<Long> votersOf(RaftGroupMembers group) {
         Set<Long> voters = new TreeSet<>();
-        AbsentVoter.without(node.node().getEffectiveMembers().getVotingMembers())
-                .forEach(voter -> voters.add(((MemberEndpoint) voter).id()));
+        AbsentVoter.without(group.getVotingMembers()).forEach(voter -> voters.add(((MemberEndpoint) voter).id()));
         return voters;
     }
 

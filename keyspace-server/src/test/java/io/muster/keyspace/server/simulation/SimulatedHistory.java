@@ -77,9 +77,7 @@ final class SimulatedHistory {
             }
             Set<Long> before = index < groupIndex ? previousVoters : probe.voters();
             voters = probe.voters();
-            if (index >= groupIndex) {
-                committedVoters = voters;
-            }
+            committedVoters = probe.votersAt(index).orElse(committedVoters);
             Set<Long> holders = holders(index, term);
             if (!isQuorum(holders, voters) && !isQuorum(holders, before)) {
                 throw new Violation("member " + member + " has applied entry " + index + ", which only members "
