@@ -61,7 +61,7 @@ public final class ClusterEndpoints implements AutoCloseable {
     private final Semaphore hurry = new Semaphore(0);
     private final JobStatus refreshing;
     private final JobStatus saving;
-    private final Thread thread;
+    private final PollThread thread;
     private volatile List<String> clientUrls = List.of();
     private volatile List<String> foreignUrls = List.of();
     private @Nullable RunningCluster last;
@@ -102,12 +102,8 @@ public final class ClusterEndpoints implements AutoCloseable {
         this.modes = modes;
         this.refreshing = conditions.add(BackgroundJob.PROXY_ENDPOINTS);
         this.saving = conditions.add(BackgroundJob.DATA_FILES);
-        this.thread = Thread.ofPlatform()
-                .name("proxy-endpoints")
-                .daemon()
-                .unstarted(refreshing.guard(this::lookFromTimeToTime));
         look();
-        thread.start();
+        this.thread = new PollThread("proxy-endpoints", refreshing.guard(this::lookFromTimeToTime));
     }
 
     List<String> all() {
@@ -133,9 +129,10 @@ public final class ClusterEndpoints implements AutoCloseable {
         hurry.release();
     }
 
+    /// Waits for the thread, so that the file is not written afterwards.
     @Override
     public void close() {
-        thread.interrupt();
+        thread.close();
     }
 
     private boolean hasFailed(String url, long now) {
