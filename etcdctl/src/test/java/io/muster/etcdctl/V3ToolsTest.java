@@ -14,6 +14,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +51,12 @@ class V3ToolsTest {
         assertEquals(
                 "OK\n", member.run("put socket --endpoints " + socket, large).out());
         assertEquals(large + "\n", member.ok("get socket --print-value-only --endpoints " + socket));
-        String diagnosis = member.ok("doctor --endpoints " + socket);
-        assertTrue(diagnosis.endsWith("\nno problems found, but no fault tolerance\n"), diagnosis);
+        // One slow fsync is a warning for ten seconds.
+        var _ = Eventually.await(
+                "a diagnosis without problems",
+                Duration.ofMinutes(1),
+                () -> member.ok("doctor --endpoints " + socket),
+                diagnosis -> diagnosis.endsWith("\nno problems found, but no fault tolerance\n"));
         assertEquals(
                 "socket\n\n",
                 member.ok("get socket --keys-only --endpoints=:"
