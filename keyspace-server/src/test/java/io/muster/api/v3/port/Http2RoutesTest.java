@@ -170,7 +170,8 @@ class Http2RoutesTest {
     @Test
     void slowRequestLosesOnlyItsStream() throws Exception {
         try (ScriptedPort port = new ScriptedPort(tls, "--client-timeout=500")) {
-            HttpRequest.Builder metrics = request(port.uri("/metrics"));
+            // A TLS handshake that outlasts this timeout is closed and counted too.
+            double before = Eventually.await("a connection", Duration.ofMinutes(1), () -> timeouts(port), _ -> true);
             HttpRequest watch =
                     request(port.uri("/v2/keys/a?wait=true&stream=true")).build();
             try (BufferedReader events = lines(client.send(watch, BodyHandlers.ofInputStream()))) {
@@ -179,7 +180,7 @@ class Http2RoutesTest {
                         put.PUT(BodyPublishers.fromPublisher(_ -> {})).build(), BodyHandlers.discarding());
 
                 Eventually.await("the reset", silent::isCompletedExceptionally);
-                assertTrue(send(metrics).body().contains("muster_limit_refused_total{limit=\"client-timeout\"} 1.0"));
+                assertEquals(before + 1, timeouts(port));
                 assertEquals(
                         201, send(put.PUT(BodyPublishers.ofString("value=1"))).statusCode());
                 assertTrue(events.readLine().contains("\"value\":\"1\""));
@@ -200,6 +201,16 @@ class Http2RoutesTest {
 
             port.awaitMetric("muster_limit_refused_total{limit=\"client-timeout\"} 1.0");
         }
+    }
+
+    private double timeouts(ScriptedPort port) throws Exception {
+        String prefix = "muster_limit_refused_total{limit=\"client-timeout\"} ";
+        return send(request(port.uri("/metrics")))
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .mapToDouble(line -> Double.parseDouble(line.substring(prefix.length())))
+                .sum();
     }
 
     private void awaitWaiting(ScriptedPort port, int requests) {
