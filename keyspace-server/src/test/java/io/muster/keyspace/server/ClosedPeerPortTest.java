@@ -32,6 +32,7 @@ class ClosedPeerPortTest {
             KeyspaceServer three = servers.start(third, cluster, listen);
             long id = three.self().id();
             Eventually.await("a write", () -> servers.put(third, "/a", "1") < 300);
+            Servers.awaitCounted(one, two, three);
             String finding = "member third is unreachable at " + third.peerUrl() + " from member first, member second";
             for (Place asked : List.of(first, third)) {
                 Eventually.await("the diagnosis", () -> {

@@ -42,6 +42,7 @@ class ConditionTest {
         two = servers.start(second, cluster);
         three = servers.start(third, cluster);
         await(one, Level.OK, "has a leader");
+        await(two, Level.OK, "has a leader");
         await(three, Level.OK, "has a leader");
     }
 

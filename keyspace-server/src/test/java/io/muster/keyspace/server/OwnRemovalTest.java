@@ -42,6 +42,7 @@ class OwnRemovalTest {
         two = servers.start(second, cluster);
         three = servers.start(third, cluster);
         Eventually.await("a write", () -> servers.put(third, "/a", "old") < 300);
+        Servers.awaitCounted(one, two, three);
     }
 
     @AfterEach

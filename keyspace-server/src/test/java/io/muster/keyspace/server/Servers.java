@@ -1,9 +1,11 @@
 package io.muster.keyspace.server;
 
+import io.muster.common.os.ServiceCondition.Level;
 import io.muster.host.process.StartFailure;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.wire.MembersJson;
+import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.URI;
@@ -141,6 +143,14 @@ final class Servers implements AutoCloseable {
     int put(Place to, String key, String value) throws IOException, InterruptedException {
         return send("PUT", to, "/v2/keys" + key, "application/x-www-form-urlencoded", "value=" + value)
                 .statusCode();
+    }
+
+    /// Waits until these members count toward a quorum. One that has missed the first election does so only after
+    /// the others have committed a write of its own.
+    static void awaitCounted(KeyspaceServer... members) {
+        for (KeyspaceServer member : members) {
+            Eventually.await("a member that counts", () -> member.condition().level() == Level.OK);
+        }
     }
 
     /// Adds a member, and tells its id.
