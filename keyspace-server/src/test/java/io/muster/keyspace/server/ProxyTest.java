@@ -145,6 +145,7 @@ class ProxyTest {
         Place member = member("m");
         try (FakeMember restarting = new FakeMember("").naming(member.clientUrl())) {
             servers.startProxy(proxy, "--proxy=on", "--initial-cluster=r=" + restarting.peerUrl());
+            eventually("the endpoint", yes(() -> endpoints().contains(member.clientUrl())));
 
             int before = restarting.naming().listings();
             eventually("a complete refresh", yes(() -> restarting.listings() >= before + 2));
@@ -171,8 +172,11 @@ class ProxyTest {
         first.close();
         servers.start(lost.withData(root.resolve("stranger")), "--initial-cluster=" + lost.listed());
 
-        eventually("the other two", yes(() -> endpoints().split("http://", -1).length == 3));
-        assertFalse(endpoints().contains(lost.clientUrl()), endpoints());
+        // A member that lags lists two endpoints too, but may include the lost one.
+        eventually("the other two", yes(() -> {
+            String found = endpoints();
+            return found.split("http://", -1).length == 3 && !found.contains(lost.clientUrl());
+        }));
     }
 
     @Test
