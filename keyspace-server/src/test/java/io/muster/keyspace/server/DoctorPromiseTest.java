@@ -30,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// The promise and the conditions on whole servers.
 @Tag("integration")
 class DoctorPromiseTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    // Each slow fsync is a finding for ten seconds.
+    private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rw-------");
 
     @TempDir
@@ -50,8 +51,8 @@ class DoctorPromiseTest {
             await(servers, b, Diagnosis.HEALING_UNCHECKED);
 
             String user = "{\"user\":\"root\",\"password\":\"right\"}";
-            servers.send("PUT", b, "/v2/auth/users/root", "application/json", user);
-            servers.send("PUT", b, "/v2/auth/enable", "application/json", "");
+            put(servers, b, "/v2/auth/users/root", user);
+            put(servers, b, "/v2/auth/enable", "");
             await(servers, a, "healing-access");
 
             Place spare = new Place("http", "c", root.resolve("spare"), Ports.free(), c.peer());
@@ -163,6 +164,13 @@ class DoctorPromiseTest {
         return MachineMarks.of(ServerConfig.parse(
                 List.of("--listen-peer-urls=http://0.0.0.0:2", "--initial-advertise-peer-urls=http://" + host + ":2"),
                 Map.of()));
+    }
+
+    // An election fails the writes that are in flight.
+    private static void put(Servers servers, Place via, String path, String json) {
+        Eventually.await(
+                path,
+                () -> servers.send("PUT", via, path, "application/json", json).statusCode() < 500);
     }
 
     private static Diagnosis await(Servers servers, Place place, String... checks) {
