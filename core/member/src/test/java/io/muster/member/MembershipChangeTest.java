@@ -83,7 +83,8 @@ class MembershipChangeTest {
     /// It has a provisional vote, which neither the removal nor the guard of the last voter may rely on.
     @Test
     void twoVotersShrinkToOneBesideAMemberThatHasNotStarted() {
-        try (TestCluster cluster = TestCluster.start(root, 2)) {
+        // The removal is refused unless the vote is withdrawn within two election timeouts.
+        try (TestCluster cluster = TestCluster.startStable(root, 2)) {
             long leader = cluster.awaitLeader();
             long other = 3 - leader;
             for (long id : cluster.ids()) {

@@ -20,6 +20,7 @@ import io.muster.keyspace.fixture.TestExtensions;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.storage.SimulatedFiles;
+import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.TcpRelay;
 import java.net.InetAddress;
@@ -32,8 +33,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -56,6 +59,8 @@ class OneConnectionTest {
     private final Path directory;
     private int portToAnn = annPort;
     private int version = ClusterRecord.LATEST_VERSION;
+    // A stalled relay must not outlast it, or its connection is closed with the frames in it.
+    private Duration timeout = Duration.ofSeconds(30);
     private @Nullable TestAuthority ca;
     private TlsRules benRules = TlsRules.NONE;
 
@@ -94,11 +99,9 @@ class OneConnectionTest {
         }
         assertEquals(version, ann.links.versionOf(BEN));
         assertEquals(1, ann.meters.get("etcd_network_active_peers").gauge().value());
+        assertEquals(ben.cluster.figures(), response(() -> ann.links.figuresOf(BEN)));
         assertEquals(
-                Optional.of(ben.cluster.figures()), ann.links.figuresOf(BEN).get());
-        assertEquals(
-                Optional.of("not the same"),
-                ann.links.compareSides(members().getLast(), "the same").get());
+                "not the same", response(() -> ann.links.compareSides(members().getLast(), "the same")));
     }
 
     @ParameterizedTest
@@ -156,6 +159,7 @@ class OneConnectionTest {
     @Test
     @Tag("integration")
     void anIdleConnectionWhosePacketsAreDroppedIsGivenUpAtBothEnds() throws Exception {
+        timeout = Duration.ofSeconds(1);
         TcpRelay toBen = relay(listedPort, benPort);
         Peer ann = ann();
         Peer ben = ben();
@@ -269,6 +273,13 @@ class OneConnectionTest {
         assertEquals(2, ben.next());
     }
 
+    // A call has no result after two seconds, and the first one loads many classes.
+    private static <T> T response(Supplier<CompletableFuture<Optional<T>>> call) {
+        return Eventually.await(
+                        "a response", Duration.ofMinutes(1), () -> call.get().get(), Optional::isPresent)
+                .orElseThrow();
+    }
+
     private static boolean isDialled(Peer from, long to) {
         return from.links.isConnected(to) && !from.links.isOneWay(to);
     }
@@ -302,7 +313,7 @@ class OneConnectionTest {
         BlockingQueue<Integer> heard = new LinkedBlockingQueue<>();
         MeterRegistry meters = new SimpleMeterRegistry();
         PeerLinks links = new SocketLinks(
-                new PeerSettings(0xC1, self, peerPort, cluster, Duration.ofSeconds(1), residence),
+                new PeerSettings(0xC1, self, peerPort, cluster, timeout, residence),
                 FrameFilter.ALL_PASS,
                 (_, frame) -> heard.add(frame.getInt(frame.position() + 1)),
                 meters);
