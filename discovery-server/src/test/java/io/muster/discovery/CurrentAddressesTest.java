@@ -89,7 +89,8 @@ class CurrentAddressesTest {
         Place second = nodes.place("second");
         KeyspaceServer successor = founded(nodes.run(second, token.flags("--join=" + first.clientUrl())));
         Eventually.await("its vote", () -> successor.view().voters().size() == 2);
-        var _ = successor.view().leave(initial.self().id()).join();
+        long leaving = initial.self().id();
+        LocalNodes.awaitRemoval(successor, leaving, view -> view.leave(leaving));
         awaitPublished(token, second);
         initial.close();
         Place stranger = new Place("stranger", directory.resolve("stranger"), first.client(), first.peer());

@@ -29,11 +29,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Whole nodes on real ports, each started from a command line, that find each other by a token.
 final class LocalNodes {
-    private static final long PATIENCE_SECONDS = 30;
+    // A takeover waits for up to two grace periods of ten seconds, and a stall can restart them.
+    private static final long PATIENCE_SECONDS = 90;
 
     private final Path directory;
     private final List<CompletableFuture<RunningServer>> nodes = new CopyOnWriteArrayList<>();
@@ -187,6 +189,14 @@ final class LocalNodes {
                         .sorted()
                         .toList(),
                 List.of(names)::equals);
+    }
+
+    /// Repeats a request until the member is removed. It is refused while a voter is slow to respond.
+    static void awaitRemoval(KeyspaceServer via, long id, Function<MemberView, CompletableFuture<?>> request) {
+        Eventually.await("the removal", () -> {
+            var _ = request.apply(via.view()).join();
+            return via.view().members().stream().noneMatch(member -> member.id() == id);
+        });
     }
 
     /// Stops all nodes.

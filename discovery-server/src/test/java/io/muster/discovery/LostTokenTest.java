@@ -105,9 +105,10 @@ class LostTokenTest {
         rebuildService(limit + "=1");
         var _ = service.newToken(1);
 
-        String problem = awaitWarning(founded(nodes.run(first, token.flags()))).problem();
+        String problem = awaitWarning(founded(nodes.run(first, token.flags())), "cannot be recreated")
+                .problem();
 
-        assertTrue(problem.contains("cannot be recreated") && problem.contains(limit), problem);
+        assertTrue(problem.contains(limit), problem);
         assertFalse(remote(token).read(TokenKey.SIZE).get().exists());
     }
 
@@ -121,7 +122,7 @@ class LostTokenTest {
 
         KeyspaceServer member = founded(nodes.run(first, token.flags()));
 
-        Problem warning = awaitWarning(member);
+        Problem warning = awaitWarning(member, "cannot publish");
         assertFalse(warning.toString().matches("(?s).*[0-9a-f]{32}.*"), warning.toString());
         service = LocalService.start("--addr", address, "--data-dir=" + directory.resolve("rebuilt"));
         Eventually.await("the end of the warning", () -> member.warnings().isEmpty());
@@ -165,9 +166,13 @@ class LostTokenTest {
         service = LocalService.start(all.toArray(String[]::new));
     }
 
-    private static Problem awaitWarning(KeyspaceServer member) {
+    // After a slow start, the first warning only says that the token has not been checked yet.
+    private static Problem awaitWarning(KeyspaceServer member, String text) {
         Problem warning = Eventually.await(
-                        "a warning", Duration.ofMinutes(1), member::warnings, found -> !found.isEmpty())
+                        "a warning",
+                        Duration.ofMinutes(1),
+                        member::warnings,
+                        found -> !found.isEmpty() && found.getFirst().problem().contains(text))
                 .getFirst();
         assertEquals("discovery-token", warning.check());
         return warning;

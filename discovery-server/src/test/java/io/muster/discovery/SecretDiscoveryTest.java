@@ -143,9 +143,8 @@ class SecretDiscoveryTest {
         Eventually.await("the publication", () -> token.published().isPresent());
         assertInstanceOf(StandbyServer.class, run(d, token.flags(AUTO)).get());
 
-        var _ = first.view()
-                .change(new MemberChange.Remove(members.get(1).self().id()))
-                .join();
+        long removed = members.get(1).self().id();
+        LocalNodes.awaitRemoval(first, removed, view -> view.change(new MemberChange.Remove(removed)));
         awaitVoters(first, "a", "c", "d");
         Eventually.await(
                 "the new address",
