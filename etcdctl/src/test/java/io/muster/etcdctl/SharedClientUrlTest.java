@@ -42,7 +42,9 @@ class SharedClientUrlTest {
             Eventually.await("two healthy members", () -> healthy(clusterHealth(cluster)) == 2);
 
             try (var _ = new TcpRelay(port(last), port(cluster.members.getFirst()))) {
-                assertTrue(clusterHealth(cluster).contains("responds there instead of member"));
+                // The v2 command gives up on an endpoint after a second.
+                Eventually.await("the other member's response", () -> clusterHealth(cluster)
+                        .contains("responds there instead of member"));
                 for (String command : List.of("endpoint health", "endpoint status")) {
                     CommandLine result = cluster.run(command + " --cluster");
                     assertEquals(1, result.exitCode(), result.out());
