@@ -360,6 +360,11 @@ public final class Member implements MemberView, AutoCloseable {
         return parts.keyspace.propose(new Command.SetTokenCredential(credential));
     }
 
+    /// On the leader, tries to reach `Feature.MEMBER_PLAN` without the members that have never started.
+    public void raiseVersionForToken() {
+        parts.engine.execute(parts.versions::raiseForToken);
+    }
+
     /// Ensures soon that a restart has the present state, even without a quorum.
     public void saveCommitIndex() {
         parts.engine.execute(parts.engine::flushApplied);

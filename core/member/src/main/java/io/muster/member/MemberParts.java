@@ -86,7 +86,7 @@ final class MemberParts {
     private final LateHeartbeats lateHeartbeats;
     final MembershipTasks members;
     private final SeenVersions seenVersions;
-    private final VersionRaiser versions;
+    final VersionRaiser versions;
     private final VersionGuard versionGuard;
     final OwnHistory history;
     private final HistoryWatch histories;

@@ -81,23 +81,37 @@ public final class VersionRaiser {
     /// Raises the version for a v3 request without waiting for members that have never started or may be restarting,
     /// so that a quorum of a new cluster can serve it. For the engine's thread of any member that is up to date.
     public void raiseForV3() {
+        raiseFor(Feature.V3_API);
+    }
+
+    /// Does the same on the leader, so that it can recreate the token through which a member that has never started
+    /// would be replaced. For the engine's thread.
+    public void raiseForToken() {
+        engine.readIndex(
+                index -> {
+                    if (engine.status().index() >= index) {
+                        raiseFor(Feature.MEMBER_PLAN);
+                    }
+                },
+                () -> {});
+    }
+
+    private void raiseFor(Feature feature) {
         Map<Long, Integer> announced = announced();
-        if (underWay || Feature.V3_API.isIn(store.cluster().version()) || !hasCollected(announced)) {
+        if (underWay || feature.isIn(store.cluster().version()) || !hasCollected(announced)) {
             return;
         }
         Map<Long, Integer> versions = withRemembered(announced);
         for (MemberInfo member : known.members()) {
             long id = member.id();
             // A member publishes its client URLs at its first start.
-            if (member.clientUrls().isEmpty()
-                    && isDown(id, announced)
-                    && !Feature.V3_API.isIn(versions.getOrDefault(id, 0))) {
+            if (member.clientUrls().isEmpty() && isDown(id, announced) && !feature.isIn(versions.getOrDefault(id, 0))) {
                 versions.remove(id);
             }
         }
-        if (Feature.V3_API.isIn(Collections.min(versions.values()))) {
-            // No higher, so that the missing members may run any release with v3. The leader corrects this entry.
-            versions.put(self, Feature.V3_API.version());
+        if (feature.isIn(Collections.min(versions.values()))) {
+            // No higher, so that the missing members may run any release that has it. The leader corrects this entry.
+            versions.put(self, feature.version());
             propose(versions);
         }
     }

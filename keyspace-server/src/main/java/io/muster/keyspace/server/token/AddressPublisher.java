@@ -122,6 +122,7 @@ public final class AddressPublisher implements AutoCloseable {
     public void start() {
         loop.repeat(this::tick, TICK);
         loop.repeat(this::reportUnchecked, UNCHECKED_LIMIT);
+        loop.repeat(this::raiseVersionIfLost, UNCHECKED_LIMIT);
         loop.start();
     }
 
@@ -268,12 +269,26 @@ public final class AddressPublisher implements AutoCloseable {
         if (member.status().leaderId() != 0 && !hasVersion()) {
             report(
                     "that needs cluster version " + Feature.MEMBER_PLAN.version(),
-                    "upgrade all members, and remove --max-cluster-version");
+                    "start or replace all initial members, upgrade them, and remove --max-cluster-version");
         } else if (!checked) {
             report(
                     "the token has not been checked yet",
                     "check that the member has a leader and reaches the discovery service");
         }
+    }
+
+    // A member that has never started blocks the version, but without the token neither it nor a successor can join.
+    private void raiseVersionIfLost() {
+        if (hasVersion()
+                || member.status().leaderId() != member.id()
+                || member.members().stream().noneMatch(each -> each.clientUrls().isEmpty())) {
+            return;
+        }
+        var _ = round.setup().service().read().thenAccept(state -> {
+            if (!state.isFull()) {
+                member.raiseVersionForToken();
+            }
+        });
     }
 
     private boolean hasVersion() {
