@@ -185,27 +185,7 @@ class DocumentedRecoveryIT {
         cluster.assertIntact(List.of(m1, m2));
     }
 
-    @Test
-    void reportsALostMajorityThatRunsBesideTheRecoveredCluster() throws IOException {
-        cluster.bootstrap("etcd");
-        all.forEach(RunbookMachine::kill);
-        m1.type(printed("Recover from quorum loss").get(1));
-        m2.start("etcd");
-        m3.start("etcd");
-        cluster.v2(m2, "PUT", "/v2/keys/load/other-history?value=1", "");
-        m1.start("etcd");
-        cluster.write(m1);
-
-        Eventually.await(
-                "the error",
-                Duration.ofMinutes(1),
-                () -> m1.run("etcdctl --endpoints " + m1.clientUrl() + " doctor"),
-                done -> done.exitCode() != 0 && done.output().contains("a second cluster"));
-        awaitFence(m2);
-        cluster.assertIntact(List.of(m1));
-    }
-
-    private static void awaitFence(RunbookMachine machine) {
+    static void awaitFence(RunbookMachine machine) {
         Eventually.await(
                 "the fence",
                 Duration.ofMinutes(1),
@@ -280,7 +260,7 @@ class DocumentedRecoveryIT {
         assertEquals(ids, Set.copyOf(cluster.members(m1).findValuesAsText("id")));
     }
 
-    private static List<String> printed(String heading) throws IOException {
+    static List<String> printed(String heading) throws IOException {
         String section = Stream.of(
                         Files.readString(Path.of("../docs/operate/recovery.md")).split("\n## ", -1))
                 .filter(text -> text.startsWith(heading + "\n"))
