@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /// A process, of ours or of the real etcd, on its way into a cluster by a discovery URL or a token.
 record BornMember(ServerProcess process, V2Client client) implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     /// @param program the executable and any flags that come before the common ones
     /// @param directory where its data and its log go

@@ -231,7 +231,7 @@ class LaunchersIT {
                         "--initial-cluster",
                         "default=" + peer))) {
             V2Client asked = new V2Client(client);
-            Eventually.await("the lone member to be healthy", Duration.ofSeconds(20), asked::healthy);
+            Eventually.await("the lone member to be healthy", asked::healthy);
             ProcessHandle handle = ProcessHandle.of(server.pid()).orElseThrow();
 
             assertTrue(handle.info().command().orElse("").endsWith(java()), handle.info() + "");

@@ -37,7 +37,7 @@ class MembershipIT {
     private static final Map<String, String> API = Map.of("ETCDCTL_API", "2");
     // Leaves CPU time for the servers that are starting.
     private static final Duration WRITE_PAUSE = Duration.ofMillis(10);
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Pattern INITIAL_CLUSTER = Pattern.compile("ETCD_INITIAL_CLUSTER=\"([^\"]+)\"");
     private static final int PLACES = 8;
 

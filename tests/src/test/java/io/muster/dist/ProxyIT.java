@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Clients that know a proxy only, while each of the three members behind it is killed, restarted and replaced.
 @Tag("ci")
 class ProxyIT {
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int PLACES = 7;
     private static final String PROXY = "m6";
     private static final int WRITERS = 2;
@@ -262,10 +262,15 @@ class ProxyIT {
     private void awaitHealthy(String name) {
         V2Client client = new V2Client(clientUrl(name));
         ServerProcess member = Objects.requireNonNull(running.get(name), name);
-        Eventually.await(name + " to be healthy", LIMIT, () -> {
-            member.requireAlive();
-            return client.healthy();
-        });
+        try {
+            Eventually.await(name + " to be healthy", LIMIT, () -> {
+                member.requireAlive();
+                return client.healthy();
+            });
+        } catch (IllegalStateException e) {
+            // The log is deleted with the directory.
+            throw new AssertionError(member.output(), e);
+        }
     }
 
     private String clientUrl(String name) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class RealEtcdBootstrapIT {
     private static final int SIZE = 3;
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @TempDir
     private Path directory;

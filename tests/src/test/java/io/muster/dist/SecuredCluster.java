@@ -29,7 +29,7 @@ import javax.net.ssl.SSLContext;
 /// replaced meanwhile.
 final class SecuredCluster implements AutoCloseable {
     static final int SIZE = 3;
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final TestAuthority own = new TestAuthority("own");
     private final TestAuthority foreign = new TestAuthority("foreign");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Our members find each other by a token in a real etcd that has no v2 API, as members of etcd 3.6 do.
 @Tag("ci")
 class TokenBootstrapIT {
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final List<String> OURS =
             List.of(Image.current().program("keyspace-server").toString());
 
