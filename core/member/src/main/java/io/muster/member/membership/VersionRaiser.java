@@ -84,8 +84,7 @@ public final class VersionRaiser {
         raiseFor(Feature.V3_API);
     }
 
-    /// Does the same on the leader, so that it can recreate the token through which a member that has never started
-    /// would be replaced. For the engine's thread.
+    /// Does the same on the leader, so that it can publish at its discovery token. For the engine's thread.
     public void raiseForToken() {
         engine.readIndex(
                 index -> {

@@ -45,6 +45,7 @@ public final class AddressPublisher implements AutoCloseable {
     private static final Duration FOLLOWER_CHECK = Duration.ofMinutes(1);
     private static final Duration FULL_CHECK = Duration.ofMinutes(5);
     private static final Duration UNCHECKED_LIMIT = Duration.ofSeconds(10);
+    private static final Duration FIRST_START_WAIT = Duration.ofSeconds(20);
     private static final int REFUSALS_MAX = 5;
     private static final int OVERTAKEN_MAX = 3;
 
@@ -122,7 +123,7 @@ public final class AddressPublisher implements AutoCloseable {
     public void start() {
         loop.repeat(this::tick, TICK);
         loop.repeat(this::reportUnchecked, UNCHECKED_LIMIT);
-        loop.repeat(this::raiseVersionIfLost, UNCHECKED_LIMIT);
+        loop.repeat(this::raiseVersion, UNCHECKED_LIMIT);
         loop.start();
     }
 
@@ -277,18 +278,14 @@ public final class AddressPublisher implements AutoCloseable {
         }
     }
 
-    // A member that has never started blocks the version, but without the token neither it nor a successor can join.
-    private void raiseVersionIfLost() {
-        if (hasVersion()
-                || member.status().leaderId() != member.id()
-                || member.members().stream().noneMatch(each -> each.clientUrls().isEmpty())) {
-            return;
+    // A member that has never started blocks the version, but it or its successor may need the publication to join.
+    private void raiseVersion() {
+        if (!hasVersion()
+                && member.status().leaderId() == member.id()
+                && scheduler.nanoTime() - changedAt >= FIRST_START_WAIT.toNanos()
+                && member.members().stream().anyMatch(each -> each.clientUrls().isEmpty())) {
+            member.raiseVersionForToken();
         }
-        var _ = round.setup().service().read().thenAccept(state -> {
-            if (!state.isFull()) {
-                member.raiseVersionForToken();
-            }
-        });
     }
 
     private boolean hasVersion() {
