@@ -97,11 +97,35 @@ record HealingWait(World world, Machines machines) {
         if (history.isEmpty() && tokenFailed) {
             return Optional.of(Item.TOKEN_LOST_EARLY);
         }
+        if (history.filter(this::leadsElsewhere).isPresent()) {
+            return Optional.of(Item.NO_KNOWN_ADDRESS);
+        }
         // Members announce new addresses only at a token that has their publication, and a leader restores that.
         boolean tokenHelps = machines.hasToken()
                 && (world.leader().isPresent()
                         || history.filter(served -> isPublished()).isPresent());
         return tokenHelps || hasFixedPoint() ? Optional.empty() : Optional.of(Item.NO_KNOWN_ADDRESS);
+    }
+
+    // New machines have filled a restored token before the cluster could. They may run, so it is only reported.
+    private boolean leadsElsewhere(SimulatedHistory history) {
+        List<MemberInfo> registered = registered();
+        return machines.discovery().wasReopened()
+                && !isPublished()
+                && registered.stream()
+                        .anyMatch(entry -> !history.initialMembers().contains(entry.id()))
+                && machines.all().stream()
+                        .filter(machine -> !machine.isLost() && machine.member().isPresent())
+                        .noneMatch(machine -> registered.stream()
+                                .anyMatch(entry -> entry.peerUrls().contains(machine.peerUrl())));
+    }
+
+    private List<MemberInfo> registered() {
+        return machines.discovery()
+                .state()
+                .initial()
+                .map(InitialCluster::members)
+                .orElse(List.of());
     }
 
     private boolean isPublished() {
@@ -111,11 +135,7 @@ record HealingWait(World world, Machines machines) {
     // Whether an initial member is still where every machine looks for it. One that a script has stopped
     // cannot respond, and the script waits for a leader.
     private boolean hasFixedPoint() {
-        List<MemberInfo> registered = machines.discovery()
-                .state()
-                .initial()
-                .map(InitialCluster::members)
-                .orElse(List.of());
+        List<MemberInfo> registered = registered();
         return machines.all().stream().filter(machine -> !machine.isLost()).anyMatch(machine -> machine.member()
                 .map(member -> !machine.hasMoved()
                         && !machine.isScripted()
