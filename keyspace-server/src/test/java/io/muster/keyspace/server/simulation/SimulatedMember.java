@@ -102,8 +102,11 @@ final class SimulatedMember {
         return Stream.concat(
                                 history().log().image().members().member(id()).stream(),
                                 world.members().stream()
-                                        .filter(other ->
-                                                other.isRunning() && !history().isRemoved(other.id()))
+                                        .filter(other -> other.isRunning()
+                                                && !history().isRemoved(other.id())
+                                                && other.history()
+                                                        .origin()
+                                                        .equals(history().origin()))
                                         .flatMap(other -> other.member().members().stream()))
                         .allMatch(listed ->
                                 listed.id() != id() || listed.peerUrls().equals(urls))
