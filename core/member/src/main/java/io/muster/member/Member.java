@@ -360,9 +360,9 @@ public final class Member implements MemberView, AutoCloseable {
         return parts.keyspace.propose(new Command.SetTokenCredential(credential));
     }
 
-    /// On the leader, tries to reach `Feature.MEMBER_PLAN` without the members that have never started.
+    /// Tries to reach `Feature.MEMBER_PLAN` without the members that have never started.
     public void raiseVersionForToken() {
-        parts.engine.execute(parts.versions::raiseForToken);
+        parts.versions.raiseForToken();
     }
 
     /// Ensures soon that a restart has the present state, even without a quorum.

@@ -5,6 +5,10 @@ import io.muster.consensus.MemberRole;
 import io.muster.consensus.Outbox;
 import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.Command;
+import io.muster.keyspace.ErrorCode;
+import io.muster.keyspace.Failure;
+import io.muster.keyspace.Key;
+import io.muster.keyspace.Read;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.Store;
@@ -27,6 +31,10 @@ public final class VersionRaiser {
 
     // A member that is only starting is not worth a message.
     private static final int REPORT_AFTER_TICKS = 100;
+
+    // Only the wait for the leader's commit index matters.
+    private static final Read CATCH_UP =
+            new Read(Key.of("/_muster/version"), false, false, Read.Consistency.LINEARIZABLE);
 
     private final long self;
     private final RaftEngine engine;
@@ -84,15 +92,14 @@ public final class VersionRaiser {
         raiseFor(Feature.V3_API);
     }
 
-    /// Does the same on the leader, so that it can publish at its discovery token. For the engine's thread.
+    /// Does the same for a publication at the discovery token. For any thread of any member, because the leader may
+    /// have no token.
     public void raiseForToken() {
-        engine.readIndex(
-                index -> {
-                    if (engine.status().index() >= index) {
-                        raiseFor(Feature.MEMBER_PLAN);
-                    }
-                },
-                () -> {});
+        var _ = keyspace.get(CATCH_UP).thenAccept(outcome -> {
+            if (!(outcome instanceof Failure failure) || failure.code() == ErrorCode.KEY_NOT_FOUND) {
+                engine.execute(() -> raiseFor(Feature.MEMBER_PLAN));
+            }
+        });
     }
 
     private void raiseFor(Feature feature) {

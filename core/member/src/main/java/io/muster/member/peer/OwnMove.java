@@ -230,7 +230,8 @@ final class OwnMove {
                 false,
                 "the member has moved to " + text(configured()) + ", and finds no other member"
                         + (survey.doubts().isEmpty() ? "" : " (" + String.join("; ", survey.doubts()) + ")"),
-                "start them. If they have moved too, name their peer URLs in --initial-cluster, or run etcdctl readdress");
+                "start them. If they have moved too, name their peer URLs in --initial-cluster, in place of a token,"
+                        + " or run etcdctl readdress");
     }
 
     private Obstacle unreached() {

@@ -151,7 +151,7 @@ final class TokenReader {
                         WaitCause.Kind.TOKEN_UNKNOWN.cause(),
                         "waiting for the discovery token: " + refusal.problem()
                                 + ". A running cluster recreates its token; start its members, and run etcdctl doctor there."
-                                + " If no cluster was ever formed, correct the token",
+                                + " If no cluster was ever formed, correct the token, or give all machines a new one",
                         UNKNOWN_PAUSE);
             case TokenReply.Refused(DiscoveryRefusal refusal) -> DiscoveryFailure.of(in, refusal);
             case TokenReply.Unavailable(String reason, boolean silent)

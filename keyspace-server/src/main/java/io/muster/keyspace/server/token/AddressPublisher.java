@@ -281,7 +281,7 @@ public final class AddressPublisher implements AutoCloseable {
     // A member that has never started blocks the version, but it or its successor may need the publication to join.
     private void raiseVersion() {
         if (!hasVersion()
-                && member.status().leaderId() == member.id()
+                && member.status().leaderId() != 0
                 && scheduler.nanoTime() - changedAt >= FIRST_START_WAIT.toNanos()
                 && member.members().stream().anyMatch(each -> each.clientUrls().isEmpty())) {
             member.raiseVersionForToken();
