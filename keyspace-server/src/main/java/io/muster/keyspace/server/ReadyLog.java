@@ -3,6 +3,7 @@ package io.muster.keyspace.server;
 import io.muster.host.loop.Scheduler;
 import io.muster.host.process.LogFields;
 import io.muster.http.server.ServerUrl;
+import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.Member;
@@ -80,8 +81,11 @@ final class ReadyLog {
         if (closed) {
             return;
         }
-        // Only now does the member know whether authentication is enabled.
-        warnings.get().forEach(warning -> LOG.warn("{}", warning.line()));
+        // Only now does the member know whether authentication is enabled. A move logs its own obstacles, and
+        // the one that has delayed this start may still be listed.
+        warnings.get().stream()
+                .filter(warning -> !warning.check().equals(BackgroundJob.PEER_URL.check()))
+                .forEach(warning -> LOG.warn("{}", warning.line()));
         LOG.info("ready to serve client requests");
         if (config.v3().enabled()) {
             LOG.info(
