@@ -118,9 +118,10 @@ final class AutoJoinSteps {
                             reason
                                     + "; to add a member, name client URLs in --join, or to wait as a proxy, set --discovery-fallback=proxy");
         });
-        // As a proxy, it serves its clients while it waits.
+        // As a proxy, it serves its clients while it waits. But a proxy claims no place of its own.
         return settings.mayFallBack()
                         && !expected
+                        && unstarted == 0
                         && (step instanceof StartStep.Wait || step instanceof StartStep.Refuse)
                 ? ProxySteps.fallBack(in, known, true)
                 : step;

@@ -1,10 +1,12 @@
 package io.muster.keyspace.server.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.server.simulation.Coverage.Item;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,5 +32,25 @@ class MachineScheduleTest {
         assertNull(result.violation(), () -> String.join("\n", result.story()));
         assertTrue(result.coverage().of(expected) > 0, result.coverage()::toString);
         assertTrue(result.coverage().of(Item.HEALED) > 0, result.coverage()::toString);
+    }
+
+    @Test
+    void aLateInitialMemberAtANewAddressClaimsItsOwnPlace() {
+        // Machine 3 is bound when it crashes, and the recreated token lacks its name.
+        Simulation.Result result = Simulation.run(Schedule.parse(List.of(
+                "seed 51000740",
+                "0 machines 1 1",
+                "0 crash-at-step 1 11",
+                "0 crash-at-step 2 1",
+                "0 crash-at-step 3 38",
+                "2615 power 3",
+                "3000 discovery-empty",
+                "3000 readdress 3",
+                "45000 start 3")));
+
+        String story = String.join("\n", result.story());
+        assertNull(result.violation(), story);
+        assertTrue(story.contains("machine 3: waiting to join: member "), story);
+        assertFalse(story.contains("machine 3: is a proxy"), story);
     }
 }
