@@ -98,13 +98,22 @@ record AgreementView(InitialList list, AgreementReply.Waiting own, Map<String, A
                 .toList();
     }
 
-    /// The URL at which another server waits with this server's registration, as listed.
+    /// The URL at which another server waits with this server's registration, and has the better claim to it.
     Optional<String> original() {
         return participants()
-                .filter(server ->
-                        own.id() != 0 && server.id() == own.id() && isAtListedUrl(server) && !isAtListedUrl(own))
+                .filter(server -> own.id() != 0 && server.id() == own.id() && !isAtListedUrl(own))
+                .filter(server -> isAtListedUrl(server) || yieldsTo(server))
                 .map(server -> server.peerUrls().getFirst())
                 .findFirst();
+    }
+
+    // If both have moved, they would count as one machine for ever. Only one that has promised nothing gives way.
+    private boolean yieldsTo(AgreementReply.Waiting other) {
+        return !own.state().isBinding()
+                && !own.peerUrls().isEmpty()
+                && Collections.disjoint(other.peerUrls(), own.peerUrls())
+                && (other.state().isBinding()
+                        || other.peerUrls().getFirst().compareTo(own.peerUrls().getFirst()) < 0);
     }
 
     boolean isAtListedUrl(AgreementReply.Waiting server) {
