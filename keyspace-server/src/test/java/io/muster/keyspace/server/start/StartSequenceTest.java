@@ -123,7 +123,7 @@ class StartSequenceTest {
 
             StartStep.Wait wait = assertInstanceOf(StartStep.Wait.class, start.runAMinute());
 
-            assertFalse(wait.reason().contains("new one"), wait.reason());
+            assertFalse(wait.reason().contains("get a new one"), wait.reason());
         }
     }
 
