@@ -164,6 +164,9 @@ class BootConvergenceIT extends OnSystemdMachines {
                     - {name: loop.service, command: start, content: "[Service]\\nExecStart=/bin/sleep 2\\nRestart=always\\nRestartSec=2"}
                 """));
         machine.shell("node-agent apply /srv/loop");
+        // Until its first exit, the unit looks like any that runs.
+        machine.await(
+                "systemctl show -P NRestarts loop", count -> !count.strip().equals("0"));
         assertStatus(machine, 1, "loop.service is in a restart loop");
         machine.shell("systemctl stop loop && node-agent apply /srv/moved");
         machine.await("curl -s http://127.0.0.1:2379/v2/members", members -> members.contains("127.0.0.1:7001"));
