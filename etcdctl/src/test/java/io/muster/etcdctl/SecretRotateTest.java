@@ -70,6 +70,9 @@ class SecretRotateTest {
 
             assertEquals(cluster.ring.reveal() + secret, Files.readString(proxy.secretFile()));
             assertTrue(cluster.run("doctor").out().contains("a rotation is unfinished"));
+            // The certificate comes from the new secret, and the proxy's from the old one.
+            cluster.ok("cert issue app --out " + root.resolve("app"));
+            cluster.ok("cert renew " + root.resolve("app") + " --endpoints=" + proxy.url());
 
             cluster.stop(last);
             Eventually.await(

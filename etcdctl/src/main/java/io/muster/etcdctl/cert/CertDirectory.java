@@ -19,6 +19,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Set;
@@ -75,6 +76,10 @@ public final class CertDirectory implements AutoCloseable {
 
     X509Certificate certificate() throws UnusableTls {
         return Pem.certificates(certificate).getFirst();
+    }
+
+    PrivateKey key() throws UnusableTls {
+        return Pem.privateKey(key);
     }
 
     /// Refuses to overwrite the files of another client or CA.

@@ -4,6 +4,7 @@ import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
 import io.muster.common.os.Reason;
 import io.muster.common.secret.CertifiedClient;
+import io.muster.common.secret.RenewalProof;
 import io.muster.common.tls.CertificateTemplate;
 import io.muster.common.tls.Pem;
 import io.muster.common.tls.TlsIdentity;
@@ -17,6 +18,7 @@ import io.muster.member.cluster.CertificateProtocol.RenewedCertificate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
@@ -48,7 +50,8 @@ final class CertRenewal {
                 throw CertVerbs.failure(failure + "it expired at " + end + "; get a new one with etcdctl cert issue");
             }
             KeyPair keys = CertificateTemplate.newKeys();
-            RenewedCertificate response = order(options, keys.getPublic(), failure);
+            String proof = RenewalProof.sign(old, directory.key(), keys.getPublic());
+            RenewedCertificate response = order(options, keys.getPublic(), proof, failure);
             TlsIdentity renewed = identity(response, keys);
             directory.write(renewed);
             run.host()
@@ -66,15 +69,20 @@ final class CertRenewal {
                     failure + Reason.of(e) + "; name a directory of cert issue that this user can write");
         } catch (CertificateException e) {
             throw CertVerbs.failure(failure + "the response is unusable: " + Reason.of(e) + "; check --endpoints");
+        } catch (GeneralSecurityException e) {
+            throw CertVerbs.failure(
+                    failure + "its key cannot sign: " + Reason.of(e) + "; get a new one with etcdctl cert issue");
         }
     }
 
-    private static RenewedCertificate order(V3Options options, PublicKey key, String failure) throws CommandFailure {
+    private static RenewedCertificate order(V3Options options, PublicKey key, String proof, String failure)
+            throws CommandFailure {
         var order = new RenewalOrder(Base64.getEncoder().encodeToString(key.getEncoded()));
+        String target = CertificateProtocol.RENEW + "?" + CertificateProtocol.PROOF + "=" + proof;
         List<String> errors = new ArrayList<>();
         for (String url : options.endpoints()) {
             try {
-                return CertVerbs.post(options, url, CertificateProtocol.RENEW, order, RenewedCertificate.class);
+                return CertVerbs.post(options, url, target, order, RenewedCertificate.class);
             } catch (IOException e) {
                 errors.add(url + ": " + Reason.of(e));
             }

@@ -100,6 +100,7 @@ public final class ProxyServer implements RunningServer {
         var revocations = new RevocationFollower();
         Optional<SecretUpkeep> secret =
                 SecretUpkeep.begin(config, tls, revocations::generations, () -> true, conditions);
+        secret.ifPresent(SecretUpkeep::closeExpiredConnections);
         ProxyPort port = ProxyPort.start(
                 sockets.listeners(
                         config.addresses().listenClients(), config.addresses()::traffic, tls.metricsAndProxy()),

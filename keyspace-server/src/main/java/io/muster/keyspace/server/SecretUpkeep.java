@@ -80,6 +80,12 @@ final class SecretUpkeep implements AutoCloseable {
         });
     }
 
+    /// For a proxy: members refuse each request with an expired certificate, so its connection is of no more use.
+    void closeExpiredConnections() {
+        var _ = timer.scheduleWithFixedDelay(
+                status.guard(() -> tls.clientPorts().forEach(ServerTls::closeExpired)), 1, 1, TimeUnit.SECONDS);
+    }
+
     /// Applies all changes so far.
     synchronized void apply() {
         SecretRing ring = file.current();

@@ -6,7 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.os.DurableFile;
 import io.muster.common.secret.CertifiedClient;
+import io.muster.common.secret.DerivedCa;
+import io.muster.common.secret.RenewalProof;
+import io.muster.common.secret.SecretRing;
 import io.muster.common.tls.CertificateTemplate;
 import io.muster.common.tls.Pem;
 import io.muster.common.tls.TlsIdentity;
@@ -27,7 +31,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -159,9 +165,7 @@ class CertificateRoutesTest {
         // As from a proxy whose client has kept a connection open.
         TlsIdentity expired = secure.ring.issue(
                 new CertifiedClient.User("app", 0), Instant.now().minusSeconds(120), Duration.ofMinutes(1));
-        HttpRequest forwarded = HttpRequest.newBuilder(renewal(member, key), (_, _) -> true)
-                .header("Client-Cert", ":" + Base64.getEncoder().encodeToString(Pem.der(expired.certificate())) + ":")
-                .build();
+        HttpRequest forwarded = forwarding(renewal(member, key), expired.certificate());
         assertEquals(403, status(secure.issue(new CertifiedClient.Proxy()).context(_ -> {}), forwarded));
 
         revoke("app");
@@ -170,6 +174,97 @@ class CertificateRoutesTest {
                 .send(post(member, CertificateProtocol.GENERATIONS, new GenerationsQuery()))
                 .body()
                 .contains("\"app\":"));
+    }
+
+    @Test
+    void memberVerifiesForwardedCertificates() throws Exception {
+        secure.startCluster(member);
+        SSLContext proxy = secure.issue(new CertifiedClient.Proxy()).context(_ -> {});
+        HttpRequest read = HttpRequest.newBuilder(URI.create(member.clientUrl() + "/v2/keys/"))
+                .build();
+        var app = new CertifiedClient.User("app", 0);
+        X509Certificate genuine = secure.issue(app).certificate();
+        X509Certificate forged = new CertificateTemplate(
+                        app.subject(),
+                        genuine.getPublicKey(),
+                        CertificateTemplate.Purpose.CLIENT,
+                        List.of(),
+                        genuine.getSerialNumber(),
+                        genuine.getNotBefore().toInstant(),
+                        genuine.getNotAfter().toInstant())
+                .sign(genuine.getIssuerX500Principal(), CertificateTemplate.newKeys());
+        X509Certificate ofServer;
+        try (SSLSocket socket = watch(user("other"))) {
+            ofServer = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+        }
+        Duration day = Duration.ofDays(1);
+
+        assertEquals(200, status(proxy, forwarding(read, genuine)));
+        for (X509Certificate bad : List.of(
+                forged,
+                ofServer,
+                secure.ring.trusted(DerivedCa.Port.CLIENT).getFirst(),
+                SecureServers.newRing().issue(app, Instant.now(), day).certificate(),
+                secure.ring
+                        .issue(app, Instant.now().minus(day.multipliedBy(2)), day)
+                        .certificate(),
+                secure.ring
+                        .issue(app, Instant.now().plus(day.multipliedBy(2)), day)
+                        .certificate())) {
+            assertEquals(403, status(proxy, forwarding(read, bad)), bad::toString);
+        }
+        for (String malformed : List.of(":A:", ":AAAA:", "::")) {
+            assertEquals(403, status(proxy, forwarding(read, malformed)), malformed);
+        }
+    }
+
+    @Test
+    void proxyOfAnotherSecretServesAClientButRenewsOnlyWithItsProof() throws Exception {
+        secure.startCluster(member);
+        SecretRing next = SecureServers.newRing();
+        DurableFile.write(secure.secretFile(member), secure.ring.reveal() + next.reveal(), DurableFile.OWNER_ONLY);
+        SSLContext proxy = secure.issue(new CertifiedClient.Proxy()).context(_ -> {});
+        TlsIdentity app = next.issue(new CertifiedClient.User("app", 0), Instant.now(), Duration.ofDays(1));
+        X509Certificate shown = app.certificate();
+        KeyPair keys = CertificateTemplate.newKeys();
+        HttpRequest read = HttpRequest.newBuilder(URI.create(member.clientUrl() + "/v2/keys/"))
+                .build();
+        HttpRequest renewal = forwarding(renewal(member, keys.getPublic().getEncoded()), shown);
+
+        assertEquals(200, status(proxy, forwarding(read, shown)));
+        assertEquals(403, status(proxy, renewal));
+        for (String proof : List.of(
+                "A",
+                RenewalProof.sign(shown, keys.getPrivate(), keys.getPublic()),
+                RenewalProof.sign(
+                        shown, app.key(), CertificateTemplate.newKeys().getPublic()))) {
+            assertEquals(403, status(proxy, proving(renewal, proof)));
+        }
+        assertEquals(200, status(proxy, proving(renewal, RenewalProof.sign(shown, app.key(), keys.getPublic()))));
+    }
+
+    @Test
+    void proxyDisconnectsAClientWhoseCertificateExpires() throws Exception {
+        secure.startCluster(member);
+        Place proxy = secure.place("proxy");
+        secure.startProxy(proxy, member);
+        secure.awaitWrite(proxy);
+        // A stalled machine may miss the lifetime of one certificate.
+        Eventually.await(
+                "a watch that ends",
+                Duration.ofMinutes(2),
+                () -> {
+                    TlsIdentity app =
+                            secure.ring.issue(new CertifiedClient.User("app", 0), Instant.now(), Duration.ofSeconds(3));
+                    try (SSLSocket socket = watch(app.context(_ -> {}), proxy)) {
+                        rest(socket);
+                        return Instant.now()
+                                .isAfter(app.certificate().getNotAfter().toInstant());
+                    } catch (IOException | AssertionError _) {
+                        return false;
+                    }
+                },
+                ended -> ended);
     }
 
     @Test
@@ -230,6 +325,22 @@ class CertificateRoutesTest {
                 place,
                 CertificateProtocol.RENEW,
                 new RenewalOrder(Base64.getEncoder().encodeToString(key)));
+    }
+
+    private static HttpRequest forwarding(HttpRequest request, X509Certificate client) {
+        return forwarding(request, ":" + Base64.getEncoder().encodeToString(Pem.der(client)) + ":");
+    }
+
+    private static HttpRequest forwarding(HttpRequest request, String header) {
+        return HttpRequest.newBuilder(request, (_, _) -> true)
+                .header("Client-Cert", header)
+                .build();
+    }
+
+    private static HttpRequest proving(HttpRequest renewal, String proof) {
+        return HttpRequest.newBuilder(renewal, (_, _) -> true)
+                .uri(URI.create(renewal.uri() + "?" + CertificateProtocol.PROOF + "=" + proof))
+                .build();
     }
 
     private static HttpRequest post(Place place, String path, Record body) {

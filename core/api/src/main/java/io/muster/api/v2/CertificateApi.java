@@ -5,6 +5,7 @@ import io.muster.common.admission.Audience;
 import io.muster.common.cluster.Feature;
 import io.muster.common.secret.CertifiedClient;
 import io.muster.common.secret.DerivedCa;
+import io.muster.common.secret.RenewalProof;
 import io.muster.common.secret.Rotation;
 import io.muster.common.secret.RotationFile;
 import io.muster.common.secret.SecretRing;
@@ -37,7 +38,9 @@ import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Objects;
 import javax.crypto.KeyAgreement;
+import org.eclipse.jetty.server.Request;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -149,6 +152,16 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
                 .filter(each -> each.isIssuerOf(shown))
                 .findFirst()
                 .orElseThrow(() -> new Denial(403, subject + " comes from a former cluster secret" + REISSUE));
+        // Certificates are public, so a proxy may only vouch for one that it could have issued itself.
+        if (RequestCertificates.ofConnection(exchange.request())
+                        .filter(ca::isIssuerOf)
+                        .isEmpty()
+                && !RenewalProof.isValid(proof(exchange), shown, key)) {
+            throw new Denial(
+                    403,
+                    subject + " and the proxy come from different cluster secrets, and the request does not prove the"
+                            + " current key; upgrade etcdctl, or renew at the URL of a member");
+        }
         Duration lifetime = Duration.between(from, until).minus(DerivedCa.BACKDATING);
         X509Certificate renewed = ca.issue(new CertifiedClient.User(user.name(), generation), key, now, lifetime);
         LOG.info("renewed {} until {}", subject, renewed.getNotAfter().toInstant());
@@ -157,6 +170,11 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
                 Pem.text(renewed),
                 ring.trusted(DerivedCa.Port.CLIENT).stream().map(Pem::text).toList(),
                 rotation.underWay() && rotation.from().equals(ca.fingerprint()));
+    }
+
+    private static String proof(Exchange exchange) {
+        return Objects.requireNonNullElse(
+                Request.extractQueryParameters(exchange.request()).getValue(CertificateProtocol.PROOF), "");
     }
 
     private static PublicKey publicKey(String base64) throws Denial {

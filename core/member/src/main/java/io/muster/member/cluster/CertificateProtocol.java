@@ -25,6 +25,9 @@ public final class CertificateProtocol {
     /// Takes a [RenewalOrder] from the client whose certificate is to be renewed, and returns a [RenewedCertificate].
     public static final String RENEW = "/muster/cert/renew";
 
+    /// The query parameter of [#RENEW] with a `RenewalProof`. It is required if a proxy's CA is not the client's.
+    public static final String PROOF = "proof";
+
     private CertificateProtocol() {}
 
     /// A request without parameters.

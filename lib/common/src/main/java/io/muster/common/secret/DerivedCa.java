@@ -5,6 +5,7 @@ import io.muster.common.tls.CertificateTemplate;
 import io.muster.common.tls.CertificateTemplate.Purpose;
 import io.muster.common.tls.DerivedCaName;
 import io.muster.common.tls.Digests;
+import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
@@ -13,6 +14,8 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.security.auth.x500.X500Principal;
 
 /// One of the two CAs of a cluster secret. Copies of its certificate differ in their bytes, but are interchangeable,
@@ -23,10 +26,13 @@ public final class DerivedCa {
 
     private static final Instant FROM = Instant.parse("2020-01-01T00:00:00Z");
     private static final Instant UNTIL = Instant.parse("9999-12-31T23:59:59Z");
+    private static final int MAX_SIGNED = 1024;
 
     private final KeyPair keys;
     private final DerivedCaName name;
     private final X509Certificate certificate;
+    // A proxy forwards the same certificate with each request, and a signature takes a millisecond to verify.
+    private final Set<X509Certificate> signed = ConcurrentHashMap.newKeySet();
 
     /// Separate CAs keep clients off the peer port.
     public enum Port {
@@ -61,9 +67,24 @@ public final class DerivedCa {
         return name.fingerprint();
     }
 
-    /// Whether a verified certificate comes from this CA.
-    public boolean isIssuerOf(X509Certificate verified) {
-        return verified.getIssuerX500Principal().equals(certificate.getSubjectX500Principal());
+    /// Whether this CA has signed a certificate. Repeating the question is cheap.
+    public boolean isIssuerOf(X509Certificate shown) {
+        if (!shown.getIssuerX500Principal().equals(certificate.getSubjectX500Principal())) {
+            return false;
+        }
+        if (signed.contains(shown)) {
+            return true;
+        }
+        try {
+            shown.verify(keys.getPublic());
+        } catch (GeneralSecurityException _) {
+            return false;
+        }
+        if (signed.size() >= MAX_SIGNED) {
+            signed.clear();
+        }
+        signed.add(shown);
+        return true;
     }
 
     /// Signs a client certificate.

@@ -96,7 +96,7 @@ public final class Pem {
     }
 
     /// The private key of a file: RSA, EC or Ed25519, in PKCS #8 or in the older forms of the first two.
-    static PrivateKey privateKey(Path file) throws UnusableTls {
+    public static PrivateKey privateKey(Path file) throws UnusableTls {
         for (PemBlock block : PemBlock.of(read(file))) {
             if (!block.label().endsWith("PRIVATE KEY")) {
                 continue;

@@ -4,6 +4,7 @@ import io.muster.common.secret.CertifiedClient;
 import io.muster.common.tls.ChainCheck;
 import io.muster.common.tls.Pem;
 import io.muster.common.tls.SubjectNames;
+import io.muster.common.tls.TrustedCas;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// The certificate behind a request. With a cluster secret, a proxy passes on that of its client (RFC 9440). The
 /// header counts only on a connection with a [CertifiedClient.Proxy] certificate.
 public final class RequestCertificates {
-    private static final String HEADER = "Client-Cert";
+    public static final String HEADER = "Client-Cert";
+
     private static final String VERIFIED = Verified.class.getName();
     private static final String FORWARDED = VERIFIED + ".forwarded";
     private static final List<HttpHeader> PROXIED =
@@ -27,7 +29,7 @@ public final class RequestCertificates {
 
     /// What a port with a cluster secret knows about a connection's client.
     ///
-    /// @param current whether the port still accepts a certificate
+    /// @param current whether a CA that the port trusts now has signed a certificate, and it is not revoked
     private record Verified(X509Certificate certificate, CertifiedClient client, ChainCheck current) {}
 
     private RequestCertificates() {}
@@ -36,6 +38,10 @@ public final class RequestCertificates {
     static void remember(SSLSession session, X509Certificate certificate, ChainCheck current) {
         CertifiedClient.of(certificate)
                 .ifPresent(client -> session.putValue(VERIFIED, new Verified(certificate, client, current)));
+    }
+
+    static Optional<X509Certificate> remembered(SSLSession session) {
+        return Optional.ofNullable((Verified) session.getValue(VERIFIED)).map(Verified::certificate);
     }
 
     /// Whether the other side of this connection has the cluster secret.
@@ -53,6 +59,11 @@ public final class RequestCertificates {
         return verified.client() instanceof CertifiedClient.Proxy
                 ? Optional.ofNullable((X509Certificate) request.getAttribute(HEADER))
                 : Optional.of(verified.certificate());
+    }
+
+    /// The certificate whose key the other side has proven in the handshake. Behind a proxy, it is the proxy's.
+    public static Optional<X509Certificate> ofConnection(Request request) {
+        return Optional.ofNullable(verified(endPoint(request))).map(Verified::certificate);
     }
 
     /// The user that the client's certificate names. Other proxies show their own certificate for every client, so it
@@ -78,19 +89,41 @@ public final class RequestCertificates {
                         headers.put(HEADER, ":" + Base64.getEncoder().encodeToString(Pem.der(certificate)) + ":"));
     }
 
-    /// For a member: checks the certificate that a proxy has verified, because the proxy learns of revocations later.
-    /// A request without one comes from a plain client, while the cluster adopts the secret.
+    /// For a member: applies [#verifyForwarded] to a request.
     public static void admitForwarded(Request request) throws CertificateException {
-        Verified verified = verified(endPoint(request));
-        String header = verified != null && verified.client() instanceof CertifiedClient.Proxy
-                ? request.getHeaders().get(HEADER)
-                : null;
-        if (verified != null && header != null) {
-            X509Certificate forwarded = Pem.certificate(Base64.getMimeDecoder().decode(header));
-            // Before the check, so that a concurrent revocation finds it.
-            endPoint(request).getSslSessionData().sslSession().putValue(FORWARDED, forwarded);
-            verified.current().check(List.of(forwarded));
-            request.setAttribute(HEADER, forwarded);
+        verifyForwarded(endPoint(request), request.getHeaders().get(HEADER))
+                .ifPresent(forwarded -> request.setAttribute(HEADER, forwarded));
+    }
+
+    /// For a member: checks a forwarded certificate as a handshake would. The result does not prove that the client has
+    /// the key, but whoever can pose as a proxy can also issue a certificate with any name.
+    ///
+    /// @param header the value of [#HEADER]; a plain client has none, while the cluster adopts the secret
+    /// @return empty without the header, or if the connection is not a proxy's
+    /// @throws RevocationsUnknown if the same request may succeed later
+    public static Optional<X509Certificate> verifyForwarded(EndPoint endPoint, @Nullable String header)
+            throws CertificateException {
+        Verified proxy = verified(endPoint);
+        if (header == null || proxy == null || !(proxy.client() instanceof CertifiedClient.Proxy)) {
+            return Optional.empty();
+        }
+        X509Certificate forwarded = decode(header);
+        // Before the check, so that a concurrent revocation finds it.
+        endPoint.getSslSessionData().sslSession().putValue(FORWARDED, forwarded);
+        proxy.current().check(List.of(proxy.certificate()));
+        proxy.current().check(List.of(forwarded));
+        TrustedCas.requireUsable(forwarded, TrustedCas.CLIENT_AUTH);
+        if (forwarded.getBasicConstraints() >= 0) {
+            throw new CertificateException("the forwarded certificate is a CA's; use one from etcdctl cert issue");
+        }
+        return Optional.of(forwarded);
+    }
+
+    private static X509Certificate decode(String header) throws CertificateException {
+        try {
+            return Pem.certificate(Base64.getMimeDecoder().decode(header));
+        } catch (CertificateException | IllegalArgumentException e) {
+            throw new CertificateException("the header " + HEADER + " is not a certificate in base64", e);
         }
     }
 

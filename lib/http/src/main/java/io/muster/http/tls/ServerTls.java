@@ -14,11 +14,13 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -118,6 +120,23 @@ public final class ServerTls {
 
     /// Closes the connections whose certificate has been revoked, or whose CA has been dropped.
     public void closeRejected() {
+        forEachConnection(this::closeIfRejected);
+    }
+
+    /// Closes the connections whose certificate has expired, so that their clients connect with a renewed one.
+    public void closeExpired() {
+        Instant now = Instant.now();
+        forEachConnection((socket, session) -> RequestCertificates.remembered(session)
+                .filter(certificate -> now.isAfter(certificate.getNotAfter().toInstant()))
+                .ifPresent(_ -> {
+                    LOG.info(
+                            "closing the connection from {}: its certificate has expired",
+                            socket.getRemoteSocketAddress());
+                    socket.close();
+                }));
+    }
+
+    private void forEachConnection(BiConsumer<EndPoint, SSLSession> action) {
         List<Connector> open;
         synchronized (this) {
             open = List.copyOf(connectors);
@@ -125,7 +144,7 @@ public final class ServerTls {
         for (Connector connector : open) {
             for (EndPoint socket : connector.getConnectedEndPoints()) {
                 if (socket.getConnection() instanceof SslConnection tls) {
-                    closeIfRejected(socket, tls.getSSLEngine().getSession());
+                    action.accept(socket, tls.getSSLEngine().getSession());
                 }
             }
         }
@@ -136,7 +155,7 @@ public final class ServerTls {
             requireCurrent((X509Certificate) session.getPeerCertificates()[0]);
             Optional<X509Certificate> forwarded = RequestCertificates.lastForwarded(session);
             if (forwarded.isPresent()) {
-                revocation.check(List.of(forwarded.get()));
+                requireCurrent(forwarded.get());
             }
         } catch (SSLPeerUnverifiedException _) {
             // The end of its handshake makes the same check.
@@ -158,7 +177,9 @@ public final class ServerTls {
 
     private void requireCurrent(X509Certificate verified) throws CertificateException {
         if (!files.stillTrusts(verified)) {
-            throw new CertificateException(verified.getIssuerX500Principal() + " is no longer trusted");
+            throw new CertificateException(
+                    "the certificate is not signed by a CA that is trusted now; it names the issuer "
+                            + verified.getIssuerX500Principal());
         }
         revocation.check(List.of(verified));
     }
