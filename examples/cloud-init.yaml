@@ -2,22 +2,29 @@
 # One file for every machine of a cluster, on Debian or Ubuntu images with cloud-init.
 # Replace the two example.com URLs and the secret. Check it with: node-agent validate --scope=coreos FILE
 
-# Muster applies this section at every boot.
-coreos:
-  etcd2:
-    # curl 'http://YOUR-DISCOVERY-SERVER:8087/new?size=3' prints the URL for a new cluster
-    discovery: https://discovery.example.com/<token>
-    # etcdctl secret new prints one for a new cluster. Whoever can read it controls the cluster.
-    cluster-secret: <secret>
-    # the size of the token
-    cluster-size: 3
-    advertise-client-urls: https://$private_ipv4:2379
-    listen-client-urls: https://$private_ipv4:2379,https://127.0.0.1:2379
-    initial-advertise-peer-urls: https://$private_ipv4:2380
-    listen-peer-urls: https://$private_ipv4:2380
-  units:
-    - name: etcd2.service
-      command: start
+write_files:
+  # Muster applies this entry at every boot. Keep its path and permissions.
+  - path: /run/muster/coreos.yaml
+    permissions: "0600"
+    content: |
+      coreos:
+        etcd2:
+          # curl 'http://YOUR-DISCOVERY-SERVER:8087/new?size=3' prints the URL for a new cluster
+          discovery: https://discovery.example.com/<token>
+          # etcdctl secret new prints one for a new cluster. Whoever can read it controls the cluster.
+          cluster-secret: <secret>
+          # the size of the token
+          cluster-size: 3
+          # A new machine joins the running cluster, and replaces a member that has been unreachable for this long.
+          join: auto
+          join-replace-after: 10m
+          advertise-client-urls: https://$private_ipv4:2379
+          listen-client-urls: https://$private_ipv4:2379,https://127.0.0.1:2379
+          initial-advertise-peer-urls: https://$private_ipv4:2380
+          listen-peer-urls: https://$private_ipv4:2380
+        units:
+          - name: etcd2.service
+            command: start
 
 # cloud-init applies everything else, once. Omit runcmd if the image has the package.
 runcmd:

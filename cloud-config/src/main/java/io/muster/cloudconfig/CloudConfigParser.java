@@ -8,6 +8,7 @@ import io.muster.cloudconfig.CloudConfig.Update;
 import io.muster.cloudconfig.CloudConfig.User;
 import io.muster.cloudconfig.document.Addresses;
 import io.muster.cloudconfig.document.ContentEncoding;
+import io.muster.cloudconfig.document.EmbeddedFile;
 import io.muster.cloudconfig.document.Value;
 import io.muster.cloudconfig.report.Report;
 import io.muster.cloudconfig.rules.Deployment;
@@ -207,16 +208,18 @@ public final class CloudConfigParser {
                 ? text
                 : new Value.Text(file.at(), "", false, null);
         String encoding = file.text("encoding").map(Value.Text::value).orElse("");
-        return file.text("path").flatMap(path -> ContentEncoding.decode(content, encoding)
-                .map(bytes -> new FileEntry(
-                        FileRules.absolute(path.value()),
-                        bytes,
-                        file.text("permissions")
-                                .map(mode -> Integer.parseInt(mode.value(), 8))
-                                .orElse(DEFAULT_MODE),
-                        string(file, "owner"),
-                        file.flag(IgnoredFileKeys.APPEND),
-                        documentPath)));
+        return file.text("path")
+                .filter(path -> !path.value().equals(EmbeddedFile.PATH))
+                .flatMap(path -> ContentEncoding.decode(content, encoding)
+                        .map(bytes -> new FileEntry(
+                                FileRules.absolute(path.value()),
+                                bytes,
+                                file.text("permissions")
+                                        .map(mode -> Integer.parseInt(mode.value(), 8))
+                                        .orElse(DEFAULT_MODE),
+                                string(file, "owner"),
+                                file.flag(IgnoredFileKeys.APPEND),
+                                documentPath)));
     }
 
     private static Map<OptionSection, ServiceOptions> options(Value.Section coreos) {

@@ -6,10 +6,12 @@ import io.muster.cloudconfig.document.YamlNode;
 import io.muster.cloudconfig.report.Position;
 import io.muster.cloudconfig.report.Report;
 import io.muster.cloudconfig.rules.Deployment;
+import io.muster.cloudconfig.rules.EmbeddedFileRules;
 import io.muster.cloudconfig.rules.PlaceholderRules;
 import io.muster.cloudconfig.rules.Rules;
 import io.muster.cloudconfig.rules.SchemaCheck;
 import io.muster.cloudconfig.rules.SecretPlacementRules;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,16 +26,32 @@ record DocumentReader(Scope scope, Deployment deployment, Report.Builder report)
     /// The merged documents, or empty when none is YAML.
     Optional<Value.Section> read(UserData data) {
         report.addAll(data.formatReport());
-        Optional<Value.Section> merged = data.documents().stream()
-                .flatMap(text -> readOne(text).stream())
-                .reduce(DocumentReader::merge);
+        EmbeddedFileRules embedding = new EmbeddedFileRules(report);
+        List<Value.Section> documents = new ArrayList<>();
+        List<UserData> parts = data.parts();
+        for (int i = 0; i < parts.size(); i++) {
+            if (parts.get(i) instanceof UserData.Document(String text, boolean embedded)) {
+                Optional<YamlNode> tree = YamlReader.read(text, report);
+                if (embedded) {
+                    embedding.inner(tree);
+                } else if (tree.isPresent()) {
+                    embedding.outer(
+                            tree.get(),
+                            i + 1 < parts.size()
+                                    && parts.get(i + 1) instanceof UserData.Document next
+                                    && next.embedded());
+                }
+                check(text, tree).ifPresent(documents::add);
+            }
+        }
+        embedding.finish(scope == Scope.COREOS);
+        Optional<Value.Section> merged = documents.stream().reduce(DocumentReader::merge);
         merged.ifPresent(document -> Rules.check(document, deployment, report));
         merged.ifPresent(document -> SecretPlacementRules.check(data.documents(), document, report));
         return merged;
     }
 
-    private Optional<Value.Section> readOne(String text) {
-        Optional<YamlNode> tree = YamlReader.read(text, report);
+    private Optional<Value.Section> check(String text, Optional<YamlNode> tree) {
         if (tree.isEmpty() && !report.hasErrors()) {
             SchemaCheck.empty(report, Position.START);
         }

@@ -121,8 +121,9 @@ final class MimeReader {
         } else if ((type.equals("text/cloud-config") && !text.startsWith("## template:"))
                 || FirstLine.isHeader(FirstLine.of(text))) {
             // leading line breaks give findings their line numbers in the message
-            parts.add(UserData.Document.decode(
-                    bytes("\n".repeat(line - 1) + text.replaceFirst("^\u00EF\u00BB\u00BF", ""))));
+            parts.addAll(UserData.Document.decode(
+                            bytes("\n".repeat(line - 1) + text.replaceFirst("^\u00EF\u00BB\u00BF", "")))
+                    .parts());
         } else if (text.startsWith("#!") || (type.equals("text/x-shellscript") && !text.startsWith("## template:"))) {
             // CRLF is MIME's line ending, and bash rejects it
             parts.add(new UserData.Script(

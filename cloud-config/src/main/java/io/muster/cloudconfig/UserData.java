@@ -28,7 +28,13 @@ public sealed interface UserData {
     record Nothing() implements UserData {}
 
     /// A `#cloud-config` document, as it was written.
-    record Document(String text) implements UserData {
+    ///
+    /// @param embedded whether it was the content of a file in the document before it
+    record Document(String text, boolean embedded) implements UserData {
+        public Document(String text) {
+            this(text, false);
+        }
+
         static UserData decode(byte[] data) {
             CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
             ByteBuffer in = ByteBuffer.wrap(data);
@@ -36,7 +42,7 @@ public sealed interface UserData {
             CoderResult result = decoder.decode(in, out, true);
             String text = out.flip().toString();
             if (!result.isError()) {
-                return new Document(text);
+                return document(text);
             }
             return new Unrecognised(new Finding(
                     new LineMap(text).at(text.codePointCount(0, text.length())),
@@ -50,7 +56,8 @@ public sealed interface UserData {
         }
     }
 
-    /// A MIME message. Its documents are merged, and its scripts run after them.
+    /// A MIME message, or a document and the one embedded in it. The documents are merged, and the scripts run
+    /// after them.
     record Multipart(List<UserData> parts) implements UserData {
         public Multipart {
             parts = List.copyOf(parts);
@@ -85,6 +92,11 @@ public sealed interface UserData {
 
     /// Data of an unknown format.
     record Unrecognised(Finding finding) implements UserData {}
+
+    /// A cloud-config document, with the one that may be embedded in it.
+    static UserData document(String text) {
+        return EmbeddedDocument.split(text);
+    }
 
     /// Recognises the format. Compressed data is unpacked once.
     static UserData recognise(byte[] raw) {
@@ -163,7 +175,7 @@ public sealed interface UserData {
     /// The same data with the text of each document edited.
     default UserData mapDocuments(UnaryOperator<String> edit) {
         return switch (this) {
-            case Document document -> new Document(edit.apply(document.text()));
+            case Document document -> new Document(edit.apply(document.text()), document.embedded());
             case Multipart message ->
                 new Multipart(message.parts().stream()
                         .map(part -> part.mapDocuments(edit))

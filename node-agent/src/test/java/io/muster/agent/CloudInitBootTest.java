@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.common.etcd.ClusterSecret;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CloudInitBootTest extends BootFixture {
     private static final String FILE = "#cloud-config\nwrite_files: [{path: /etc/app, content: new}]\n";
+    private static final String EMBEDDED =
+            "write_files:\n  - path: /run/muster/coreos.yaml\n    permissions: '0600'\n    content: |\n      " + MEMBER;
     private static final String INSTANCE_DATA = "run/cloud-init/instance-data.json";
     /// As 94c3118f wrote it.
     private static final String RELEASED_REPORT = """
@@ -243,6 +247,92 @@ class CloudInitBootTest extends BootFixture {
                 "var/lib/cloud/instances/i-2/user-data.txt.i",
                 "\n--======\nContent-Type: text/jinja2\n\ncoreos: {}".repeat(2));
         assertTrue(boot().message().contains("only the last of 2"));
+    }
+
+    @Test
+    void embeddedSectionIsAppliedAtEveryBootWithoutItsFile() throws Exception {
+        provision("i-1", "#cloud-config\n" + EMBEDDED + "  - {path: /etc/app, content: new}\n");
+
+        for (int boot = 0; boot < 2; boot++) {
+            assertEquals(BootReport.APPLIED, boot().state());
+            assertAdvertises("10.0.0.7");
+            assertFalse(exists("etc/app") || exists("run/muster/coreos.yaml"));
+        }
+    }
+
+    @Test
+    void embeddedSectionIsAppliedWithoutCloudInit() throws Exception {
+        BootReport report = bootFromDrive(EMBEDDED + "  - {path: /etc/app, content: new}\n");
+
+        assertEquals(BootReport.APPLIED, report.state());
+        assertAdvertises("10.0.0.7");
+        assertEquals("new", read("etc/app"));
+        assertFalse(exists("run/muster/coreos.yaml"));
+    }
+
+    @Test
+    void encodedSectionIsFoundAndGetsItsAddress() throws Exception {
+        String content = Base64.getEncoder().encodeToString(MEMBER.getBytes(StandardCharsets.UTF_8));
+        provision("i-1", "#cloud-config\n" + EMBEDDED.replace("|\n      " + MEMBER, content + "\n    encoding: b64\n"));
+
+        boot();
+
+        assertAdvertises("10.0.0.7");
+    }
+
+    @Test
+    void embeddedSectionOfATemplateIsReadAsRenderedOrReported() throws Exception {
+        String template = "## template: jinja\n#cloud-config\n" + EMBEDDED;
+        String rendered = "var/lib/cloud/instances/i-1/cloud-config.txt";
+        provision("i-1", template);
+        write("var/lib/cloud/instances/i-1/user-data.txt.i", "Content-Type: text/jinja2\n\n" + template);
+        write(rendered, """
+                #cloud-config
+                ---
+                write_files:
+                -   content: "coreos:\\n  etcd2:\\n    name: i-1\\n    advertise-client-urls:\\
+                        \\ http://$private_ipv4:2379\\n"
+                    path: /run/muster/coreos.yaml
+                    permissions: '0600'
+                ...
+                """);
+        assertEquals(BootReport.APPLIED, boot().state());
+        assertAdvertises("10.0.0.7");
+
+        write(rendered, read(rendered).replace("i-1", "CI_MISSING_JINJA_VAR/x"));
+        assertTrue(boot().message().contains("undefined Jinja variable"));
+
+        write(rendered, FILE);
+        assertTrue(boot().message().contains("put all write_files in one part"));
+    }
+
+    @Test
+    void embeddedSectionSurvivesALaterPartWithFiles() throws Exception {
+        String part = "--a\nContent-Type: text/cloud-config\n\n";
+        String message = "Content-Type: multipart/mixed; boundary=a\n\n" + part + EMBEDDED + part
+                + "## template: jinja\n" + FILE + "--a--\n";
+        provision("i-1", message);
+        write("var/lib/cloud/instances/i-1/user-data.txt.i", message.replace("--a", "--======"));
+        write("var/lib/cloud/instances/i-1/cloud-config.txt", FILE);
+
+        assertEquals(BootReport.APPLIED, boot().state());
+        assertAdvertises("10.0.0.7");
+    }
+
+    @Test
+    void bothFormsApplyNothing() throws Exception {
+        provision("i-1", "#cloud-config\n" + EMBEDDED + "coreos: {fleet: {metadata: a=b}}\n");
+
+        assertEquals(BootReport.FAILED, boot().state());
+        assertEquals(List.of(), status().steps());
+    }
+
+    @Test
+    void fileFromOutsideTheUserDataIsAFailure() throws Exception {
+        provision("i-1", "#cloud-config\n");
+        write("run/muster/coreos.yaml", MEMBER);
+
+        assertTrue(boot().message().contains("is not from write_files of the user-data"));
     }
 
     private void provision(String instance, String userData) throws IOException {

@@ -41,18 +41,20 @@ class CloudInitIT extends OnSystemdMachines {
                 .replace("https://discovery.example.com/<token>", machines.newToken(machines.startDiscovery(), 3))
                 .replace("<secret>", ClusterSecret.generate(new SecureRandom()).reveal())
                 .replace("https://packages.example.com", servePackage());
-        String template =
-                "## template: jinja\n" + example.replace("  etcd2:\n", "  etcd2:\n    name: {{ v1.instance_id }}\n");
+        String template = "## template: jinja\n"
+                + example.replace(" etcd2:\n", " etcd2:\n          name: {{ v1.instance_id }}\n");
 
         List<Container> members = SystemdMachines.bootAll(3, number -> switch (number) {
             case 1 -> machines.bootWithoutPackage(1, machines.noCloudSeed(1, example));
-            case 2 -> machines.bootWithoutPackage(2, driveForBoth(2, example + FOR_CLOUD_INIT));
+            case 2 -> machines.bootWithoutPackage(2, driveForBoth(2, withTopLevelSection(example) + FOR_CLOUD_INIT));
             default -> machines.boot(3, machines.noCloudSeed(3, template));
         });
         Container plain = members.get(0);
         Container withDrive = members.get(1);
         RebootCheck.awaitCluster(members);
 
+        plain.shell("cloud-init status --wait && cloud-init schema --system");
+        assertEquals("600 root", plain.shell("stat -c '%a %U' /run/muster/coreos.yaml"));
         assertEquals("configdrive", withDrive.shell("cloud-id"));
         String list = RebootCheck.memberList(plain);
         assertTrue(list.contains("peerURLs=https://" + machines.address(2) + ":2380"), list);
@@ -66,6 +68,13 @@ class CloudInitIT extends OnSystemdMachines {
         RebootCheck.runAllAtOnce(machines, members);
 
         assertEquals("edited", withDrive.shell("cat /etc/app.conf"));
+    }
+
+    /// The example with `coreos:` as a key of the document, as earlier releases shipped it.
+    private static String withTopLevelSection(String example) {
+        int start = example.indexOf("      coreos:\n");
+        int end = example.indexOf("\n\n", start);
+        return "#cloud-config\n" + example.substring(start, end).stripIndent() + example.substring(end);
     }
 
     private String servePackage() {

@@ -73,6 +73,8 @@ public enum FindingCode {
             + " as intended."),
     CLUSTER_SECRET("The cluster secret is invalid, or another setting does not work with it."),
     EXPOSED_SECRET("The cluster secret is in a place that other users can read."),
+    EMBEDDED_SECTION("The coreos section in write_files has another path than /run/muster/coreos.yaml, cannot be read,"
+            + " or is not the only one. It is not applied."),
     OPEN_CLUSTER("The member accepts connections from the network without a certificate. Whoever can write fleet's keys"
             + " is root on every machine that runs fleet. This warning never changes an exit code.");
 

@@ -1,6 +1,7 @@
 package io.muster.cloudconfig.rules;
 
 import io.muster.cloudconfig.document.ContentEncoding;
+import io.muster.cloudconfig.document.EmbeddedFile;
 import io.muster.cloudconfig.document.Value;
 import io.muster.cloudconfig.report.FindingCode;
 import io.muster.cloudconfig.report.Position;
@@ -28,6 +29,11 @@ public final class FileRules {
     static void check(List<Value.Section> files, Report.Builder report) {
         Map<String, Position> written = new HashMap<>();
         for (Value.Section file : files) {
+            if (file.text("path")
+                    .filter(path -> path.value().equals(EmbeddedFile.PATH))
+                    .isPresent()) {
+                continue;
+            }
             if (file.text("path").isEmpty()) {
                 report.error(file.at(), FindingCode.NO_PATH, "an entry of write_files has no path", "add a path");
             }

@@ -8,6 +8,7 @@ import static io.muster.cloudconfig.schema.SchemaKey.sections;
 import static io.muster.cloudconfig.schema.SchemaKey.text;
 import static io.muster.cloudconfig.schema.SchemaKey.texts;
 
+import io.muster.cloudconfig.document.EmbeddedFile;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -61,7 +62,10 @@ public final class Schema {
         return sections(
                 "write_files",
                 "files to write, in this order",
-                text("path", "file path; missing parent directories are created"),
+                text(
+                        "path",
+                        "file path; missing parent directories are created; %s holds the coreos section"
+                                .formatted(EmbeddedFile.PATH)),
                 text("content", "file contents"),
                 pattern(
                         "permissions",

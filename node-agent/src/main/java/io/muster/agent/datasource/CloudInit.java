@@ -1,6 +1,7 @@
 package io.muster.agent.datasource;
 
 import io.muster.cloudconfig.UserData;
+import io.muster.cloudconfig.document.EmbeddedFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -98,12 +99,16 @@ public record CloudInit(Path root) implements Datasource {
                     case UserData.Document _, UserData.Multipart _, UserData.Script _, UserData.Nothing _ ->
                         data.documents().stream().anyMatch(CloudInit::mentionsCoreos);
                 };
+        if (!forMuster && Files.exists(root.resolve(EmbeddedFile.PATH.substring(1)))) {
+            throw new FetchFailed("%s is not from write_files of the user-data, where Muster reads it; move it there"
+                    .formatted(EmbeddedFile.PATH));
+        }
         return forMuster ? raw : new byte[0];
     }
 
     /// Whether a text may have a `coreos` section, even if it is not valid YAML.
     public static boolean mentionsCoreos(String text) {
-        return COREOS_KEY.matcher(text).find();
+        return COREOS_KEY.matcher(text).find() || EmbeddedFile.isMentionedIn(text);
     }
 
     /// Only addresses: the hostname, keys and network are applied by cloud-init.

@@ -5,6 +5,7 @@ import io.muster.cloudconfig.CloudConfigParser;
 import io.muster.cloudconfig.Scope;
 import io.muster.cloudconfig.UserData;
 import io.muster.cloudconfig.document.Addresses;
+import io.muster.cloudconfig.document.EmbeddedFile;
 import io.muster.cloudconfig.report.FindingCode;
 import java.util.List;
 import java.util.Locale;
@@ -44,10 +45,14 @@ record RenderedConfig(String text) {
     /// @param expanded cloud-init's message with includes resolved; comments in this document list the merged parts
     void requireComplete(UserData raw, String expanded) throws FetchFailed {
         List<String> parts = Stream.of(expanded.split("\n--====="))
-                .filter(part ->
-                        CONFIG_TYPE.matcher(part).find() && !part.contains("\n#!") && part.contains("\ncoreos:"))
+                .filter(part -> CONFIG_TYPE.matcher(part).find()
+                        && !part.contains("\n#!")
+                        && (part.contains("\ncoreos:") || EmbeddedFile.isMentionedIn(part)))
                 .toList();
-        long plain = raw.documents().stream().filter(CloudInit::mentionsCoreos).count();
+        long plain = raw.parts().stream()
+                .filter(part ->
+                        part instanceof UserData.Document document && !document.embedded() && mayHaveCoreos(part))
+                .count();
         if (parts.size() > Math.max(1, plain) && !MERGE_RULE.matcher(expanded).find()) {
             throw new FetchFailed("cloud-init keeps only the last of %d coreos sections; put them in one part"
                     .formatted(parts.size()));
@@ -59,7 +64,14 @@ record RenderedConfig(String text) {
                         .formatted(name.group(1)));
             }
         }
-        if (parse(new UserData.Document(text)).config().toString().contains("CI_MISSING_JINJA_VAR")) {
+        if (parts.size() > plain
+                && parts.stream().anyMatch(EmbeddedFile::isMentionedIn)
+                && !EmbeddedFile.isMentionedIn(text)) {
+            throw new FetchFailed(
+                    "cloud-init dropped %s when it rendered and merged the user-data; put all write_files in one part"
+                            .formatted(EmbeddedFile.PATH));
+        }
+        if (parse(UserData.document(text)).config().toString().contains("CI_MISSING_JINJA_VAR")) {
             throw new FetchFailed("the coreos section uses an undefined Jinja variable; see /var/log/cloud-init.log");
         }
     }
@@ -72,7 +84,7 @@ record RenderedConfig(String text) {
             // cloud-init skips a broken part, and nothing shows what it held
             return false;
         }
-        CloudConfigParser.Parsed parsed = parse(new UserData.Document(text));
+        CloudConfigParser.Parsed parsed = parse(UserData.document(text));
         Set<String> rendered = settings(parsed.config());
         Set<String> plain = settings(parse(raw).config());
         if (parsed.report().hasErrors() || rendered.containsAll(plain)) {

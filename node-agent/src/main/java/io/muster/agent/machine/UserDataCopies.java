@@ -3,6 +3,7 @@ package io.muster.agent.machine;
 import io.muster.cloudconfig.UserData;
 import io.muster.cloudconfig.document.Bytes;
 import io.muster.cloudconfig.document.ContentEncoding;
+import io.muster.cloudconfig.document.EmbeddedFile;
 import io.muster.cloudconfig.document.Gzip;
 import io.muster.cloudconfig.report.FindingCode;
 import java.io.IOException;
@@ -34,6 +35,7 @@ public record UserDataCopies(Root root, CommandRunner host) {
             "/var/lib/cloud/seed",
             "/etc/cloud/cloud.cfg.d",
             "/run/cloud-init",
+            EmbeddedFile.PATH,
             "/var/log/cloud-init.log",
             "/var/log/cloud-init-output.log");
     private static final String COVERS = "/run/muster/private";
