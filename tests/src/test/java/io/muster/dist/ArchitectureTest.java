@@ -165,6 +165,7 @@ class ArchitectureTest {
                         "ApiServer",
                         "ClientApi",
                         "DiscoveryServer",
+                        "LoopbackProxy",
                         "MonitoringPort",
                         "PeerListener",
                         "ProxyPort"),

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /// an endpoint has failed, because that may be the first sign of a membership change. The addresses are in
 /// random order, so that not all proxies use the same member. When no member responds, the last known
 /// addresses stay in use, and it also asks at the addresses that the cluster has published at its discovery token.
-public final class ClusterEndpoints implements AutoCloseable {
+public final class ClusterEndpoints implements MemberEndpoints, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterEndpoints.class);
 
     // As in etcd: a proxy that knows no member yet asks often.
@@ -114,13 +114,14 @@ public final class ClusterEndpoints implements AutoCloseable {
     }
 
     /// The endpoints without a recent failure, in the order in which to try them.
-    List<String> available() {
+    @Override
+    public List<String> available() {
         long now = System.nanoTime();
         return all().stream().filter(url -> !hasFailed(url, now)).toList();
     }
 
-    /// Records that an endpoint could not be reached or broke off its response.
-    void failed(String url) {
+    @Override
+    public void failed(String url) {
         long now = System.nanoTime();
         if (!hasFailed(url, now)) {
             LOG.warn("marked endpoint {} unavailable", url);

@@ -43,13 +43,18 @@ final class ForwardedRequest {
     private @Nullable ForwardedResponse answer;
     private boolean passed;
 
-    ForwardedRequest(Forwarder forwarder, byte[] body, Request request, Response response, Callback callback) {
+    ForwardedRequest(
+            Forwarder forwarder,
+            RequestTarget asked,
+            byte[] body,
+            Request request,
+            Response response,
+            Callback callback) {
         this.forwarder = forwarder;
         this.body = body;
         this.request = request;
         this.response = response;
         this.callback = callback;
-        RequestTarget asked = RequestTarget.of(request);
         this.target = asked.query() == null ? asked.path() : asked.path() + "?" + asked.query();
         this.longPoll = LongPoll.is(request.getMethod(), asked);
         List<String> available = forwarder.endpoints().available();

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.common.os.Reason;
 import io.muster.http.client.BareClient;
 import io.muster.http.client.DroppedCaSweep;
+import io.muster.http.server.RequestTarget;
 import io.muster.http.tls.ClientTls;
 import java.util.UUID;
 import org.eclipse.jetty.client.HttpClient;
@@ -19,14 +20,14 @@ final class Forwarder implements AutoCloseable {
 
     static final String NAME_START = "muster-";
 
-    private final ClusterEndpoints endpoints;
+    private final MemberEndpoints endpoints;
     private final ProxySettings settings;
     private final ProxyMeters meters;
     private final String name = NAME_START + UUID.randomUUID();
     private final HttpClient http;
     private final ClientTls tls;
 
-    Forwarder(ClusterEndpoints endpoints, ProxySettings settings, ClientTls tls, MeterRegistry meters) {
+    Forwarder(MemberEndpoints endpoints, ProxySettings settings, ClientTls tls, MeterRegistry meters) {
         this.endpoints = endpoints;
         this.settings = settings;
         this.meters = new ProxyMeters(meters);
@@ -54,8 +55,13 @@ final class Forwarder implements AutoCloseable {
     ///
     /// @param body the complete body; empty for none
     void forward(byte[] body, Request request, Response response, Callback callback) {
+        forward(RequestTarget.of(request), body, request, response, callback);
+    }
+
+    /// The same, with another target than the client has written.
+    void forward(RequestTarget target, byte[] body, Request request, Response response, Callback callback) {
         meters.received(request.getMethod());
-        new ForwardedRequest(this, body, request, response, callback).begin();
+        new ForwardedRequest(this, target, body, request, response, callback).begin();
     }
 
     /// The name of this proxy in `Via` headers.
@@ -63,7 +69,7 @@ final class Forwarder implements AutoCloseable {
         return name;
     }
 
-    ClusterEndpoints endpoints() {
+    MemberEndpoints endpoints() {
         return endpoints;
     }
 
