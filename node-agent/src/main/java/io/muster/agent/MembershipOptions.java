@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/// The options that `leave` and `join` share.
+/// The options that `leave`, `retire` and `join` share.
 final class MembershipOptions {
     private static final List<String> VARIABLES =
             List.of(OwnMember.LOGIN, "ETCD_JOIN_CACERT", "ETCD_JOIN_CERT", "ETCD_JOIN_KEY");

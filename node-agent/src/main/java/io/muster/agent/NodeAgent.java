@@ -30,6 +30,7 @@ import picocli.CommandLine.ParameterException;
             StatusCommand.class,
             JoinCommand.class,
             LeaveCommand.class,
+            RetireCommand.class,
             ReportCommand.class,
             ResumeCommand.class,
             UpCommand.class

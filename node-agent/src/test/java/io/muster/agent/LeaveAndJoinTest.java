@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `node-agent leave` and `join`, with real members that require client certificates.
+/// `node-agent leave`, `retire` and `join`, with real members that require client certificates.
 @Tag("integration")
 class LeaveAndJoinTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -229,6 +229,91 @@ class LeaveAndJoinTest {
 
         join(proxy);
         assertPrinted("voters: 4, target size: 4");
+    }
+
+    @Test
+    void theLeaderRetiresAndTheNextHookWaitsForItsSuccessor() throws Exception {
+        String leader = send(a, "GET", "/v2/members/leader", "").body();
+        MemberHost first = hosts.stream()
+                .filter(host -> leader.contains(host.peerUrl))
+                .findFirst()
+                .orElseThrow();
+        MemberHost second = first.equals(a) ? b : a;
+        holdRebootLock("machine-" + first.name);
+
+        retire(first, TIMEOUT);
+        assertPrinted("voters: 2, target size: 3");
+        String lock = send(second, "GET", LOCK + "?quorum=true", "").body();
+        assertFalse(lock.contains("machine-"), lock);
+        assertFalse(runsFleet(first));
+        first.start();
+        assertFalse(first.isRunning());
+        retire(first, TIMEOUT);
+
+        second.others.drain();
+        awaitDeferral("below its target size, with 2 of 3 voters", second);
+        assertEquals(List.of(), second.others.drain());
+
+        join(first);
+        assertPrinted("voters: 3, target size: 3");
+        retire(second, TIMEOUT);
+        assertPrinted("voters: 2, target size: 3");
+    }
+
+    @Test
+    void aHookWaitsForARebootAndUndoesItsDrainIfAVoterFails() throws Exception {
+        holdRebootLock("stranger");
+        awaitDeferral("machine stranger holds the reboot lock", a);
+        send(a, "DELETE", LOCK, "");
+
+        a.onDrain = c::close;
+        awaitDeferral("(c) is down", a);
+        assertFalse(a.isCordoned());
+        assertTrue(runsFleet(a));
+        assertTrue(a.isRunning());
+    }
+
+    @Test
+    void aRetiredSpareStaysOutAndWithdrawsItsJoin() throws Exception {
+        MemberHost spare = host("spare");
+        spare.configure(cluster + " ETCD_PROXY=on");
+        spare.start();
+        Eventually.await(
+                "it knows the members", () -> !ClusterFile.peek(spare.dataDir()).isEmpty());
+        spare.configure(cluster + ",spare=" + spare.peerUrl + " ETCD_JOIN=auto");
+        // As if it had been admitted, and had not saved that yet.
+        var addition = HttpRequest.newBuilder(URI.create(a.clientUrl + "/v2/members"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"peerURLs\":[\"" + spare.peerUrl + "\"]}"))
+                .build();
+        assertEquals(
+                201, http.send(addition, HttpResponse.BodyHandlers.discarding()).statusCode());
+
+        Eventually.await("the withdrawal", () -> {
+            retire(spare, TIMEOUT);
+            return !send(a, "GET", "/v2/members", "").body().contains(spare.peerUrl);
+        });
+        spare.start();
+        assertFalse(spare.isRunning());
+    }
+
+    private void holdRebootLock(String machine) throws Exception {
+        String held = "{\"semaphore\":0,\"max\":1,\"holders\":[\"%s\"]}".formatted(machine);
+        send(a, "PUT", LOCK + "?value=" + URLEncoder.encode(held, StandardCharsets.UTF_8), "");
+    }
+
+    private void retire(MemberHost host, Duration timeout) throws Exception {
+        try (OwnMember own = own(host)) {
+            new Retiring(own, List.of(), timeout).run();
+        }
+    }
+
+    // Each run makes one attempt, which may meet an election instead of the leader.
+    private void awaitDeferral(String reason, MemberHost host) throws Exception {
+        Eventually.await(
+                reason, () -> String.valueOf(assertThrows(CommandFailed.class, () -> retire(host, Duration.ZERO))
+                                .getMessage())
+                        .contains(reason));
     }
 
     private MemberHost host(String name) throws IOException {

@@ -39,6 +39,7 @@ public sealed interface Command
                 Command.MergeMode,
                 Command.Admit,
                 Command.Leave,
+                Command.Retire,
                 Command.SetTokenCredential,
                 Command.RevokeCertificates,
                 Command.V3 {
@@ -236,6 +237,21 @@ public sealed interface Command
         @Override
         public int clusterVersion() {
             return Feature.MEMBER_PLAN.version();
+        }
+    }
+
+    /// Removes a member and keeps the target size, unless the cluster has changed since the leader checked it.
+    ///
+    /// @param voters the [ClusterMembers#voterIds] at that check
+    /// @param repair the grant at that check
+    record Retire(ChangeMembers removal, List<Long> voters, RepairGrant repair) implements Command {
+        public Retire {
+            voters = List.copyOf(voters);
+        }
+
+        @Override
+        public int clusterVersion() {
+            return Feature.RETIREMENT.version();
         }
     }
 

@@ -25,6 +25,8 @@ import io.muster.keyspace.store.Survey;
 import io.muster.member.cluster.FirstStartVerdict;
 import io.muster.member.cluster.Healing;
 import io.muster.member.cluster.JoinRules;
+import io.muster.member.cluster.LeaveProtocol.LeaveOrder;
+import io.muster.member.cluster.RetireVerdict;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.Divergence;
 import io.muster.member.peer.AddressStatus;
@@ -199,6 +201,11 @@ public final class Member implements MemberView, AutoCloseable {
     @Override
     public CompletableFuture<CommandOutcome> leave(long id) {
         return parts.members.leave(id);
+    }
+
+    @Override
+    public CompletableFuture<RetireVerdict> retire(LeaveOrder order) {
+        return parts.members.retirement.decide(order);
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.member.cluster.FirstStartVerdict;
+import io.muster.member.cluster.LeaveProtocol.LeaveOrder;
+import io.muster.member.cluster.RetireVerdict;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -30,6 +32,10 @@ public interface MemberAdministration extends MemberStatus {
 
     /// The outcome that [#leave] would have now for a present member. Changes nothing.
     CompletableFuture<CommandOutcome> checkLeave(long id);
+
+    /// Removes a member and keeps the target size, if this member leads and the cluster can spare it. A leader that is
+    /// to retire hands over instead.
+    CompletableFuture<RetireVerdict> retire(LeaveOrder order);
 
     /// Passes on the operator's statement that another member has never run. It needs no quorum.
     CompletableFuture<FirstStartVerdict> confirmFirstStart(long id);

@@ -17,6 +17,7 @@ import io.muster.member.cluster.LeaveProtocol;
 import io.muster.member.cluster.LeaveProtocol.LeaveOrder;
 import io.muster.member.cluster.LeaveProtocol.Roster;
 import io.muster.member.cluster.LeaveProtocol.RosterQuery;
+import io.muster.member.cluster.RetireVerdict;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +35,10 @@ record LeaveApi(MemberView member) {
         });
         routes.add(LeaveProtocol.LEAVE, Audience.ADMIN, COMMAND, LeaveOrder.class, (order, exchange) -> {
             leave(new AdminChange(member, exchange), order);
+            return roster();
+        });
+        routes.add(LeaveProtocol.RETIRE, Audience.ADMIN, "node-agent retire", LeaveOrder.class, (order, exchange) -> {
+            retire(new AdminChange(member, exchange), order);
             return roster();
         });
     }
@@ -57,8 +62,7 @@ record LeaveApi(MemberView member) {
     private void leave(AdminChange admin, LeaveOrder order) throws Denial {
         long id = order.id();
         confirm(order.clusterId());
-        Optional<MemberInfo> present =
-                member.members().stream().filter(each -> each.id() == id).findFirst();
+        Optional<MemberInfo> present = listed(id);
         if (present.isPresent() || !member.wasRemoved(id)) {
             if (order.machine().isEmpty() && (id == member.id() || member.isConnected(id))) {
                 throw new Denial(
@@ -68,20 +72,49 @@ record LeaveApi(MemberView member) {
             }
             require(admin.propose(() -> member.checkLeave(id)).join(), id);
         } else {
-            require(
-                    admin.propose(() -> CompletableFuture.completedFuture(new MembershipOutcome(MemberVerdict.DONE, 0)))
-                            .join(),
-                    id);
+            requirePermission(admin, id);
         }
         if (order.dryRun()) {
             return;
         }
         // Before the removal, after which this member may be unable to write.
-        releaseRebootLocks(present.orElse(new MemberInfo(id, "", List.of(), List.of())), order.machine());
+        releaseRebootLocks(present.orElse(unlisted(id)), order.machine());
         if (id == member.id()) {
             handOver();
         }
         require(admin.propose(() -> member.leave(id)).join(), id);
+    }
+
+    private void retire(AdminChange admin, LeaveOrder order) throws Denial {
+        long id = order.id();
+        confirm(order.clusterId());
+        requirePermission(admin, id);
+        MemberInfo retiring = listed(id).orElse(unlisted(id));
+        switch (member.retire(order).join()) {
+            case RetireVerdict.Deferred(String reason) -> throw new Denial(LeaveProtocol.DEFERRED, reason);
+            case RetireVerdict.Impossible(String reason) -> throw new Denial(409, reason);
+            case RetireVerdict.Undecided(String reason) -> throw new Denial(503, reason);
+            case RetireVerdict.Granted _ -> {
+                if (!order.dryRun()) {
+                    releaseRebootLocks(retiring, order.machine());
+                }
+            }
+        }
+    }
+
+    private Optional<MemberInfo> listed(long id) {
+        return member.members().stream().filter(each -> each.id() == id).findFirst();
+    }
+
+    private static MemberInfo unlisted(long id) {
+        return new MemberInfo(id, "", List.of(), List.of());
+    }
+
+    private void requirePermission(AdminChange admin, long id) throws Denial {
+        require(
+                admin.propose(() -> CompletableFuture.completedFuture(new MembershipOutcome(MemberVerdict.DONE, 0)))
+                        .join(),
+                id);
     }
 
     private void releaseRebootLocks(MemberInfo leaving, String machine) throws Denial {

@@ -34,6 +34,8 @@ import io.muster.keyspace.store.Survey;
 import io.muster.member.MemberView;
 import io.muster.member.cluster.FirstStartVerdict;
 import io.muster.member.cluster.JoinRules;
+import io.muster.member.cluster.LeaveProtocol.LeaveOrder;
+import io.muster.member.cluster.RetireVerdict;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.Divergence;
 import io.muster.member.peer.MemberFigures;
@@ -248,6 +250,11 @@ public final class LocalServer implements AutoCloseable, MemberView {
 
     @Override
     public CompletableFuture<CommandOutcome> checkLeave(long id) {
+        throw new UnsupportedOperationException("only a member of a Raft group checks its quorum");
+    }
+
+    @Override
+    public CompletableFuture<RetireVerdict> retire(LeaveOrder order) {
         throw new UnsupportedOperationException("only a member of a Raft group checks its quorum");
     }
 

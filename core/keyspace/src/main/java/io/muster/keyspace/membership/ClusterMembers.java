@@ -87,6 +87,14 @@ public record ClusterMembers(PSortedMap<Long, MemberInfo> present, PSortedSet<Lo
                 .toList();
     }
 
+    /// The IDs of all but the learners, in order. The Raft group gives a new one its vote later.
+    public List<Long> voterIds() {
+        return present.values().stream()
+                .filter(member -> !member.learner())
+                .map(MemberInfo::id)
+                .toList();
+    }
+
     /// The same members, of which exactly these are learners.
     public ClusterMembers withLearners(Collection<Long> ids) {
         return of(

@@ -209,6 +209,7 @@ public final class Store {
             case Command.ChangeMembers change -> changeMembers(change);
             case Command.Admit admit -> admit(admit);
             case Command.Leave leave -> leave(leave);
+            case Command.Retire retire -> retire(retire);
             case Command.SetTokenCredential(String credential) ->
                 settle(cluster.tokenCredential().isEmpty() ? cluster.withTokenCredential(credential) : cluster);
             case Command.RevokeCertificates(String name) ->
@@ -335,6 +336,17 @@ public final class Store {
             return new MembershipOutcome(MemberVerdict.DONE, state.index);
         }
         return outcome;
+    }
+
+    private MembershipOutcome retire(Command.Retire retire) {
+        return isAsChecked(retire)
+                ? changeMembers(retire.removal())
+                : new MembershipOutcome(MemberVerdict.UNKNOWN, state.index);
+    }
+
+    private boolean isAsChecked(Command.Retire retire) {
+        return state.members.knowing(retire.removal().founders()).voterIds().equals(retire.voters())
+                && cluster.repair().equals(retire.repair());
     }
 
     private Outcome adopt(Command.Adopt adopted) {

@@ -37,6 +37,7 @@ final class CommandCodec {
     private static final int LEAVE = 24;
     private static final int SET_TOKEN_CREDENTIAL = 25;
     private static final int REVOKE_CERTIFICATES = 26;
+    private static final int RETIRE = 27;
 
     private static final Instant LAST_TIME = Instant.ofEpochSecond(0, Long.MAX_VALUE);
 
@@ -94,6 +95,10 @@ final class CommandCodec {
                 MemberCodec.writeChange(out.octet(LEAVE).number(c.id()), c.removal());
                 out.number(c.initialSize());
             }
+            case Command.Retire c -> {
+                MemberCodec.writeChange(out.octet(RETIRE), c.removal());
+                ClusterCodec.writeGrant(out.list(c.voters(), ByteWriter::number), c.repair());
+            }
             case Command.SetTokenCredential c -> out.octet(SET_TOKEN_CREDENTIAL).string(c.credential());
             case Command.RevokeCertificates c -> out.octet(REVOKE_CERTIFICATES).string(c.name());
             case Command.SetHistory c -> out.octet(SET_HISTORY).number(c.id()).flag(c.replace());
@@ -133,6 +138,8 @@ final class CommandCodec {
             case MERGE_MODE -> new Command.MergeMode(ClusterCodec.readMode(in));
             case ADMIT -> ClusterCodec.readAdmit(in);
             case LEAVE -> new Command.Leave(in.number(), MemberCodec.readChange(in), ClusterCodec.clusterSize(in));
+            case RETIRE ->
+                new Command.Retire(MemberCodec.readChange(in), in.list(ByteReader::number), ClusterCodec.readGrant(in));
             case SET_TOKEN_CREDENTIAL -> new Command.SetTokenCredential(in.string());
             case REVOKE_CERTIFICATES -> new Command.RevokeCertificates(in.string());
             case SET_HISTORY -> new Command.SetHistory(in.number(), in.flag());

@@ -33,6 +33,11 @@ public final class EntryCodec {
 
     private static final int CLUSTER_4_WITH_CLOCK = 9;
 
+    /// The same for cluster version 5.
+    private static final int CLUSTER_5 = 10;
+
+    private static final int CLUSTER_5_WITH_CLOCK = 11;
+
     private EntryCodec() {}
 
     public static byte[] encodeBatch(List<Command> commands) {
@@ -56,7 +61,7 @@ public final class EntryCodec {
     /// @throws MalformedBytesException when the bytes are not a batch
     public static List<Command> decodeBatch(byte[] bytes, int start) {
         var in = new ByteReader("batch of commands", bytes, start);
-        in.version(VERSION, CLUSTER_4_WITH_CLOCK);
+        in.version(VERSION, CLUSTER_5_WITH_CLOCK);
         List<Command> commands = List.copyOf(in.list(CommandCodec::read));
         in.end();
         return commands;
@@ -67,7 +72,8 @@ public final class EntryCodec {
         return first == WITH_CLOCK
                 || first == CLUSTER_2_WITH_CLOCK
                 || first == CLUSTER_3_WITH_CLOCK
-                || first == CLUSTER_4_WITH_CLOCK;
+                || first == CLUSTER_4_WITH_CLOCK
+                || first == CLUSTER_5_WITH_CLOCK;
     }
 
     private static int version(List<Command> commands) {
@@ -84,7 +90,8 @@ public final class EntryCodec {
             case ClusterRecord.FIRST_VERSION -> clock ? WITH_CLOCK : VERSION;
             case 2 -> clock ? CLUSTER_2_WITH_CLOCK : CLUSTER_2;
             case 3 -> clock ? CLUSTER_3_WITH_CLOCK : CLUSTER_3;
-            default -> clock ? CLUSTER_4_WITH_CLOCK : CLUSTER_4;
+            case 4 -> clock ? CLUSTER_4_WITH_CLOCK : CLUSTER_4;
+            default -> clock ? CLUSTER_5_WITH_CLOCK : CLUSTER_5;
         };
     }
 }

@@ -125,7 +125,8 @@ final class NaiveKeyspace {
                 yield outcome;
             }
             case Command.BumpIndex _ -> throw new UnsupportedOperationException("the model has no restores");
-            case Command.Admit _, Command.Leave _ -> throw new UnsupportedOperationException("the model has no plan");
+            case Command.Admit _, Command.Leave _, Command.Retire _ ->
+                throw new UnsupportedOperationException("the model has no plan");
             case Command.SetVersions _,
                     Command.BeginRepair _,
                     Command.MergeMode _,

@@ -56,6 +56,10 @@ class EntryCodecTest {
                             new MemberInfo(-2, "", List.of("http://a:2380"), List.of()), -7, 9, false, true, false, 3),
                     List.of(new MemberInfo(-7, "", List.of("http://b:2380"), List.of()))),
             new Command.Leave(-3, new Command.ChangeMembers(new MemberChange.Remove(-3), List.of(), true), 5),
+            new Command.Retire(
+                    new Command.ChangeMembers(new MemberChange.Remove(-3), List.of(), false),
+                    List.of(7L, -3L),
+                    new RepairGrant(-3, 1)),
             new Command.SetTokenCredential("secret"),
             new Command.RevokeCertificates("app"),
             new Command.BumpIndex(),
@@ -129,6 +133,11 @@ class EntryCodecTest {
         assertEquals(
                 "0502" + "0f0207020803" + "0c0406", hex(versions, new Command.SetClock(Instant.ofEpochSecond(2, 6))));
         assertTrue(EntryCodec.setsClock((byte) 5));
+        var removal = new Command.ChangeMembers(new MemberChange.Remove(7), List.of(), false);
+        assertEquals(
+                "0a01" + "1b" + "03070000" + "020708" + "0000",
+                hex(new Command.Retire(removal, List.of(7L, 8L), RepairGrant.NONE)));
+        assertTrue(EntryCodec.setsClock((byte) 11));
     }
 
     private static String hex(Command... commands) {
@@ -150,7 +159,7 @@ class EntryCodecTest {
     void anotherFormatIsNamed() {
         var e = assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(new byte[] {99, 0}, 0));
         assertEquals(
-                "batch of commands has format 99, this build reads 9: use the build that wrote it", e.getMessage());
+                "batch of commands has format 99, this build reads 11: use the build that wrote it", e.getMessage());
     }
 
     @Test

@@ -236,6 +236,7 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
                     Command.MergeMode _,
                     Command.Admit _,
                     Command.Leave _,
+                    Command.Retire _,
                     Command.SetTokenCredential _,
                     Command.RevokeCertificates _,
                     Command.EndRepair _,

@@ -47,6 +47,7 @@ public final class MembershipTasks {
     public final LearnerSync learners;
     public final RollCall rollCall;
     public final VoteWithdrawal withdrawal;
+    public final Retirement retirement;
     private final Membership initial;
     private final ReconfigCheck reconfigCheck;
     private final RaftEngine engine;
@@ -110,6 +111,8 @@ public final class MembershipTasks {
                 () -> forced > 0 && engine.status().index() < forced);
         // Members that a forced start has left behind could still commit writes until they have stopped.
         var _ = known.gone().thenRun(links::mute);
+        // No further entry arrives, so requests would wait until the member stops.
+        var _ = known.gone().thenRun(keyspace::failRequests);
         this.tracker = new MemberTracker(store, engine, links, known, storage);
         this.groupChanges = new PendingGroupChanges(engine::group, setup.timeoutNanos(), setup.scheduler());
         this.learners =
@@ -144,6 +147,12 @@ public final class MembershipTasks {
                 provisional,
                 withdrawal::isWanted,
                 known::thisMemberIsGone);
+        this.retirement = new Retirement(
+                setup,
+                known,
+                rollCall,
+                groupChanges,
+                () -> joinRules(setup.history().getAsLong()));
     }
 
     /// See [io.muster.member.MemberAdministration#change(MemberChange)].

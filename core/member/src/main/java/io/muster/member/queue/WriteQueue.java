@@ -383,6 +383,7 @@ public final class WriteQueue {
                     Command.ChangeMembers _,
                     Command.Admit _,
                     Command.Leave _,
+                    Command.Retire _,
                     Command.RevokeCertificates _,
                     Command.Adopt _ -> 256;
             case Command.V3 c -> c.encoded().length;

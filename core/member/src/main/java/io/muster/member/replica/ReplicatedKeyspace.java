@@ -244,10 +244,15 @@ public final class ReplicatedKeyspace implements Keyspace {
         return reads.repeated();
     }
 
-    /// Fails all waiting and all future requests.
-    public void close() {
+    /// Fails all waiting and all future writes and linearizable reads.
+    public void failRequests() {
         writes.close();
         reads.close();
+    }
+
+    /// Fails all waiting and all future requests.
+    public void close() {
+        failRequests();
         store.endWatches("the member is stopping");
     }
 

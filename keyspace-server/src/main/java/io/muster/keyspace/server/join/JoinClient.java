@@ -22,6 +22,7 @@ import io.muster.member.cluster.JoinProtocol.Applicant;
 import io.muster.member.cluster.JoinProtocol.AutoOrder;
 import io.muster.member.cluster.JoinProtocol.JoinOrder;
 import io.muster.member.cluster.JoinProtocol.JoinPlan;
+import io.muster.member.cluster.LeaveProtocol;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -121,6 +122,9 @@ public final class JoinClient implements AutoCloseable {
             WebResponse<byte[]> response = http.send(request.with(headers).within(timeout), MAX_BYTES);
             if (response.status() == 404 && path.equals(JoinProtocol.AUTO_PLAN)) {
                 throw new Declined(endpoint, "the members run a release that fills no vacancy", JoinProtocol.NO_PLACE);
+            }
+            if (response.status() == 404 && path.equals(LeaveProtocol.RETIRE)) {
+                throw new Declined(endpoint, "it " + LeaveProtocol.CANNOT_RETIRE, response.status());
             }
             if (response.status() != 200) {
                 throw new Declined(endpoint, reason(response), response.status());

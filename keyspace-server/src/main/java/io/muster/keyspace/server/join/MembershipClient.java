@@ -45,10 +45,21 @@ public final class MembershipClient implements AutoCloseable {
         private static final long serialVersionUID = 1;
 
         private final boolean temporary;
+        private final boolean deferred;
 
         RequestRefused(String message, boolean temporary) {
+            this(message, temporary, false);
+        }
+
+        private RequestRefused(String message, boolean temporary, boolean deferred) {
             super(message, null, false, false);
             this.temporary = temporary;
+            this.deferred = deferred;
+        }
+
+        /// Whether the leader has confirmed that the member still has its place.
+        public boolean isDeferred() {
+            return deferred;
         }
 
         /// Whether a repetition may succeed. The request may have had its effect then.
@@ -134,6 +145,14 @@ public final class MembershipClient implements AutoCloseable {
         return ask(endpoints, LeaveProtocol.LEAVE, order, LEAVE_TIMEOUT);
     }
 
+    /// Asks each endpoint until one is the leader.
+    public Roster retire(List<String> endpoints, LeaveOrder order) throws RequestRefused, InterruptedException {
+        if (endpoints.isEmpty()) {
+            throw new RequestRefused(whyNoMember() + "; name the client URLs with --endpoints", true);
+        }
+        return ask(endpoints, LeaveProtocol.RETIRE, order, ROSTER_TIMEOUT);
+    }
+
     @Override
     public void close() {
         client.close();
@@ -158,6 +177,9 @@ public final class MembershipClient implements AutoCloseable {
                 }
                 if (e.reply.kind() == JoinReply.Kind.CONFLICT) {
                     throw new RequestRefused(String.valueOf(e.getMessage()), false);
+                }
+                if (e.reply.kind() == JoinReply.Kind.NO_PLACE) {
+                    throw new RequestRefused(e.reply.reason(), true, true);
                 }
                 reasons.add(e.getMessage());
                 temporary |= e.reply.kind() != JoinReply.Kind.REJECTED;

@@ -28,6 +28,7 @@ public enum Feature {
     MEMORY_QUORUM(5, "[writes while a minority is short of memory](../reference/limits.md#memory)"),
     REPAIR_VOTES(5, "[votes of a member under repair](recovery.md#damaged-files)"),
     PROVISIONAL_VOTER(5, "[confirmation of an added member](recovery.md#confirm-a-new-member)"),
+    RETIREMENT(5, "the [termination hook](../machines/lifecycle.md#retire-a-machine)"),
 
     // These concern only one link, so they follow the version that its peer announces, not the cluster's.
     ANNOUNCED_PAUSES(4),
