@@ -8,6 +8,8 @@ write_files:
     permissions: "0600"
     content: |
       coreos:
+        # On several private networks, name the subnet or interface for $private_ipv4:
+        # private-network: 10.0.0.0/16
         etcd2:
           # curl 'http://YOUR-DISCOVERY-SERVER:8087/new?size=3' prints the URL for a new cluster
           discovery: https://discovery.example.com/<token>

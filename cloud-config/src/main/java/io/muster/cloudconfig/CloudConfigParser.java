@@ -9,6 +9,7 @@ import io.muster.cloudconfig.CloudConfig.User;
 import io.muster.cloudconfig.document.Addresses;
 import io.muster.cloudconfig.document.ContentEncoding;
 import io.muster.cloudconfig.document.EmbeddedFile;
+import io.muster.cloudconfig.document.PrivateNetworkChoice;
 import io.muster.cloudconfig.document.Value;
 import io.muster.cloudconfig.report.Report;
 import io.muster.cloudconfig.rules.Deployment;
@@ -68,6 +69,15 @@ public final class CloudConfigParser {
                         coreos.section(OptionSection.ETCD2.key()).or(() -> coreos.section(OptionSection.ETCD.key())))
                 .flatMap(member -> member.text("discovery"))
                 .map(url -> url.value().strip());
+    }
+
+    /// The value of `coreos.private-network`, or empty when it is missing or invalid.
+    public static Optional<PrivateNetworkChoice> privateNetwork(UserData data, Scope scope) {
+        return readQuietly(data, scope)
+                .flatMap(document -> document.section("coreos"))
+                .flatMap(coreos -> coreos.text(PrivateNetworkChoice.KEY))
+                .filter(text -> text.value().matches(PrivateNetworkChoice.SYNTAX))
+                .map(text -> new PrivateNetworkChoice(text.value()));
     }
 
     /// The cause and remedy if an address of the member has a placeholder that these addresses leave empty.

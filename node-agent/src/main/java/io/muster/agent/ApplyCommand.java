@@ -26,7 +26,7 @@ final class ApplyCommand implements Callable<Integer> {
                         TargetSystem.LIVE,
                         InstantSource.system(),
                         spec.commandLine().getOut())
-                .perform(userData::readForThisSystem, userData.sources());
+                .perform(() -> userData.read(AddressDetection.live()), userData.sources());
         report.requireSuccess(userData.sources());
         if (!userData.sources().ignoresFailure()) {
             new BootStatus(TargetSystem.LIVE, true).requireStarted(report);

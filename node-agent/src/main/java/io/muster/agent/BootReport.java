@@ -93,6 +93,7 @@ record BootReport(
         List<String> lines = request.findings().stream()
                 .map(finding -> finding.line(request.source()))
                 .collect(Collectors.toCollection(ArrayList::new));
+        lines.addAll(request.warnings());
         if (request.scope() == Scope.COREOS) {
             lines.addFirst("only the coreos section is applied; the rest is left to cloud-init (see --scope)");
         }

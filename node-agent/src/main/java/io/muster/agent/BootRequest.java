@@ -19,12 +19,11 @@ import io.muster.cloudconfig.plan.Planner;
 import io.muster.cloudconfig.plan.Step;
 import io.muster.cloudconfig.report.Finding;
 import io.muster.cloudconfig.report.FindingCode;
+import io.muster.cloudconfig.report.Report;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// @param config the settings to apply, including those of the platform
 /// @param preparation steps that precede those of the user-data
 /// @param findings in the user-data
+/// @param warnings about the addresses, as lines of the report
 /// @param userDataError the error in the user-data, or empty
 /// @param obstacle the reason why only accounts and keys may be made, as far as it is known before the machine
 ///     is inspected
@@ -55,6 +55,7 @@ record BootRequest(
         NetworkSetup network,
         MachineOptions options,
         List<Finding> findings,
+        List<String> warnings,
         Optional<String> userDataError,
         Optional<String> obstacle) {
     private static final int HOSTNAME_MAX = 64;
@@ -63,9 +64,10 @@ record BootRequest(
     /// Reads and checks user-data and meta-data, and prints the findings.
     ///
     /// @throws CommandFailed when nothing may be applied
-    static BootRequest read(Datasource source, MachineOptions options, SourceOptions how, PrintWriter err)
+    static BootRequest read(
+            Datasource source, AddressResolver resolver, MachineOptions options, SourceOptions how, PrintWriter err)
             throws CommandFailed, IOException, InterruptedException {
-        return read(new BootSource.Choice(source, how.scopeOf(source)), Optional.empty(), options, how, err);
+        return read(new BootSource.Choice(source, how.scopeOf(source)), resolver, options, how, err);
     }
 
     /// The same for a member that runs in this process. Unlike that of a systemd unit, it is named by `--hostname`.
@@ -76,7 +78,7 @@ record BootRequest(
             throws CommandFailed, IOException, InterruptedException {
         return read(
                 new BootSource.Choice(source, how.scopeOf(source)),
-                Optional.empty(),
+                GivenAddresses.IMMEDIATE,
                 options.hostname(),
                 edit,
                 options,
@@ -85,21 +87,19 @@ record BootRequest(
     }
 
     /// Reads a chosen source.
-    ///
-    /// @param detection present when the request is for the running system
     static BootRequest read(
             BootSource.Choice choice,
-            Optional<AddressDetection> detection,
+            AddressResolver resolver,
             MachineOptions options,
             SourceOptions how,
             PrintWriter err)
             throws CommandFailed, IOException, InterruptedException {
-        return read(choice, detection, null, UnaryOperator.identity(), options, how, err);
+        return read(choice, resolver, null, UnaryOperator.identity(), options, how, err);
     }
 
     private static BootRequest read(
             BootSource.Choice choice,
-            Optional<AddressDetection> detection,
+            AddressResolver resolver,
             @Nullable String defaultName,
             UnaryOperator<String> edit,
             MachineOptions options,
@@ -112,38 +112,44 @@ record BootRequest(
         FetchResult fetched = FetchResult.from(source);
         Metadata metadata = scope == Scope.ALL ? fetched.metadata() : Metadata.NONE;
         UserData data = options.fillToken(fetched.data(), source.name()).mapDocuments(edit);
-        Addresses platform =
-                source.suggestsAddresses() ? Addresses.NONE : fetched.metadata().addresses();
-        Addresses suggested = source.suggestsAddresses() ? fetched.metadata().addresses() : Addresses.NONE;
-        Map<String, String> variables = new HashMap<>(System.getenv());
-        suggested
-                .environment()
-                .forEach(
-                        (name, address) -> variables.merge(name, address, (own, other) -> own.isEmpty() ? other : own));
-        AddressDetection.Detected detected = detection.isPresent()
-                ? detection.get().complete(data, options.addresses(platform, Map.of()), suggested, System.getenv(), err)
-                : new AddressDetection.Detected(options.addresses(platform, variables), List.of());
-        Addresses addresses = detected.addresses();
-        Parsed parsed = CloudConfigParser.parse(data, scope, addresses, defaultName);
-        parsed.report().lines(source.name()).forEach(err::println);
-        Optional<String> userDataError = fetched.userDataError();
-        if (data instanceof UserData.Nothing && userDataError.isEmpty()) {
-            err.println(source.name()
-                    + (scope == Scope.ALL ? " has no user-data for this machine" : " has no coreos section"));
-        }
-        CloudConfig config = parsed.config();
-        if (parsed.report().hasErrors()) {
-            PartialConfig partial =
-                    how.isLenient() ? CloudConfigParser.parseLeniently(data, scope, addresses) : PartialConfig.NOTHING;
-            config = partial.config();
-            userDataError = Optional.of(verdict(source, metadata, partial));
-        }
         NetworkSetup network = NetworkSetup.NONE;
         Optional<String> obstacle = fetched.obstacle();
         try {
             network = format == null || obstacle.isPresent() ? network : format.convert(metadata.network());
         } catch (InvalidNetconf e) {
             obstacle = Optional.of("the network configuration cannot be converted: " + e.getMessage());
+        }
+        AddressResolver.Resolved resolved = resolver.resolve(
+                AddressInputs.of(source, fetched.metadata(), data, scope, options.addresses()),
+                how.isUnattended() && obstacle.isEmpty() ? new EarlyNetwork(data, scope, network) : EarlyNetwork.NONE,
+                err);
+        Addresses addresses = resolved.addresses();
+        List<String> warnings = resolved.warnings().stream()
+                .map(warning -> "warning: %s [%s]".formatted(warning, FindingCode.ADDRESS_CHOICE))
+                .toList();
+        warnings.forEach(err::println);
+        Parsed parsed = CloudConfigParser.parse(data, scope, addresses, defaultName);
+        // the failure says why the placeholder has no value, once
+        Report report = new Report(parsed.report().findings().stream()
+                .filter(finding -> resolved.failure().isEmpty() || finding.code() != FindingCode.ADDRESS_UNSET)
+                .toList());
+        report.lines(source.name()).forEach(err::println);
+        Optional<String> userDataError = fetched.userDataError();
+        if (data instanceof UserData.Nothing && userDataError.isEmpty()) {
+            err.println(source.name()
+                    + (scope == Scope.ALL ? " has no user-data for this machine" : " has no coreos section"));
+        }
+        CloudConfig config = parsed.config();
+        if (report.hasErrors() || resolved.failure().isPresent()) {
+            PartialConfig partial =
+                    how.isLenient() ? CloudConfigParser.parseLeniently(data, scope, addresses) : PartialConfig.NOTHING;
+            config = partial.config();
+            String applied = applied(metadata, partial);
+            userDataError = Optional.of(resolved.failure()
+                    .map(why -> "user-data %s has no value for $private_ipv4, so %s: %s"
+                            .formatted(source.name(), applied, why))
+                    .orElse("user-data %s has errors, so %s; correct the lines above"
+                            .formatted(source.name(), applied)));
         }
         if (obstacle.isPresent() && !how.isUnattended()) {
             throw new CommandFailed(obstacle.get() + "; nothing was changed");
@@ -159,19 +165,19 @@ record BootRequest(
                         userDataError.isPresent() || scope == Scope.COREOS ? null : options.hostname(),
                         err),
                 addresses,
-                detected.steps(),
+                resolved.steps(),
                 network,
                 options,
-                parsed.report().findings(),
+                report.findings(),
+                warnings,
                 userDataError,
                 obstacle);
     }
 
-    private static String verdict(Datasource source, Metadata metadata, PartialConfig partial) {
-        String applied = !partial.config().equals(CloudConfig.EMPTY)
+    private static String applied(Metadata metadata, PartialConfig partial) {
+        return !partial.config().equals(CloudConfig.EMPTY)
                 ? "only its accounts, keys and network units are applied" + omitted(partial)
                 : metadata.isEmpty() ? "nothing was changed" : "none of it is applied";
-        return "user-data %s has errors, so %s; correct the lines above".formatted(source.name(), applied);
     }
 
     private static String omitted(PartialConfig partial) {

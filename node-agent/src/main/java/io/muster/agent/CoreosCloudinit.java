@@ -82,7 +82,12 @@ final class CoreosCloudinit {
 
     private BootRequest read(MachineOptions options, SourceOptions sources)
             throws CommandFailed, IOException, InterruptedException {
-        BootRequest request = BootRequest.read(sources.unattended().choose(null), options, sources, err);
+        BootRequest request = BootRequest.read(
+                sources.unattended().choose(null),
+                new GivenAddresses(NetworkAddresses.Reader.WAITING),
+                options,
+                sources,
+                err);
         if (request.data() instanceof UserData.Ignition) {
             out.println("Detected an Ignition config. Exiting...");
         }

@@ -55,7 +55,7 @@ record LiveRun(TargetSystem target, InstantSource clock, PrintWriter out) {
             }
             Machine machine = target.machine();
             record(() -> source.remember(choice.get()));
-            BootRequest request = BootRequest.read(choice.get(), Optional.of(detection), options, how, err);
+            BootRequest request = BootRequest.read(choice.get(), detection, options, how, err);
             record(() -> target.reports().setAwaitsUserData(request.isAllForCloudInit()));
             Plan plan = new StaleServices(target.disk(), target.host()).restartIn(request.plan(machine.state()));
             if (request.describesServices() && machine.obstacle(plan).isEmpty()) {

@@ -3,8 +3,6 @@ package io.muster.agent;
 import io.muster.cloudconfig.UserData;
 import io.muster.cloudconfig.document.Addresses;
 import io.muster.cloudconfig.document.TokenPlaceholder;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
@@ -61,13 +59,8 @@ final class MachineOptions {
         keyName = name;
     }
 
-    /// The addresses from the command line, else from the platform, else from the environment.
-    Addresses addresses(Addresses platform, Map<String, String> environment) {
-        Map<String, String> variables = new HashMap<>(environment);
-        variables.putAll(platform.environment());
-        variables.values().removeIf(String::isEmpty);
-        variables.putAll(new Addresses(publicIpv4, privateIpv4, publicIpv6, privateIpv6).environment());
-        return Addresses.of(variables);
+    Addresses addresses() {
+        return new Addresses(publicIpv4, privateIpv4, publicIpv6, privateIpv6);
     }
 
     /// Fills in the token from the command line.

@@ -37,7 +37,10 @@ final class PlanCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailed, IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        BootRequest request = root == null ? userData.readForThisSystem() : userData.read();
+        BootRequest request = userData.read(
+                root == null
+                        ? new AddressDetection(TargetSystem.LIVE, NetworkAddresses.Reader.IMMEDIATE)
+                        : GivenAddresses.IMMEDIATE);
         DryRunRoot disk = DryRunRoot.below(root == null ? Path.of("/") : root);
         RootMachine files = new RootMachine(disk);
         Machine machine = root == null ? new SystemdMachine(files, new ProcessRunner(false)) : files;

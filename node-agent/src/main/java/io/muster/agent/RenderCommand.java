@@ -39,7 +39,7 @@ final class RenderCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailed, IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        BootRequest request = userData.read();
+        BootRequest request = userData.read(GivenAddresses.IMMEDIATE);
         RootMachine files = new RootMachine(Root.at(root));
         Machine target = actions == null ? files : new ActionLog(files, actions);
         PlanRun.perform(request.plan(target.state()), target, out::println).requireSuccess();

@@ -1,9 +1,7 @@
 package io.muster.agent;
 
-import io.muster.agent.datasource.Datasource;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,17 +23,10 @@ final class UserDataOptions {
     private CommandSpec command = CommandSpec.create();
 
     /// Reads the user-data and prints its findings to stderr.
-    BootRequest read() throws CommandFailed, IOException, InterruptedException {
+    BootRequest read(AddressResolver addresses) throws CommandFailed, IOException, InterruptedException {
         return BootRequest.read(
-                sources.choose(file), machine, sources, command.commandLine().getErr());
-    }
-
-    /// Reads the user-data for the running system, whose addresses can be detected.
-    BootRequest readForThisSystem() throws CommandFailed, IOException, InterruptedException {
-        Datasource source = sources.choose(file);
-        return BootRequest.read(
-                new BootSource.Choice(source, sources.scopeOf(source)),
-                Optional.of(AddressDetection.live()),
+                sources.choose(file),
+                addresses,
                 machine,
                 sources,
                 command.commandLine().getErr());

@@ -3,14 +3,19 @@ package io.muster.agent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.agent.datasource.DeviceAddress;
 import io.muster.agent.machine.FakeCommandRunner;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
@@ -24,7 +29,11 @@ abstract class BootFixture {
     Path disk;
 
     final FakeCommandRunner host = new FakeCommandRunner();
+    /// Each is `DEVICE=IP`, `DEVICE=` for an interface without an address, or an address on an interface of its own.
     List<String> interfaces = List.of("10.0.0.7");
+    /// The interfaces that a boot finds if it waits for DHCP.
+    @Nullable
+    List<String> afterWaiting;
 
     TargetSystem target() {
         return new TargetSystem(disk, host, "/work");
@@ -40,12 +49,35 @@ abstract class BootFixture {
                     .boot(
                             new MachineOptions(),
                             CommandLine.populateCommand(new SourceOptions(), options),
-                            new AddressDetection(target(), () -> interfaces),
+                            new AddressDetection(target(), this::awaitInterfaces),
                             log);
         } catch (CommandFailed e) {
             assertEquals(BootReport.FAILED, status().state(), e::getMessage);
         }
         return status();
+    }
+
+    private NetworkAddresses awaitInterfaces(Predicate<NetworkAddresses> ready, Duration timeout) {
+        if (afterWaiting != null && !timeout.isZero() && !ready.test(parseInterfaces())) {
+            interfaces = afterWaiting;
+        }
+        return parseInterfaces();
+    }
+
+    private NetworkAddresses parseInterfaces() {
+        List<DeviceAddress> all = interfaces.stream()
+                .map(text -> (text.contains("=") ? text : "if-" + text + "=" + text).split("=", -1))
+                .map(pair -> new DeviceAddress(pair[0], pair[1]))
+                .toList();
+        return new NetworkAddresses(
+                all.stream()
+                        .filter(one -> !one.ip().isEmpty() && !one.device().equals("docker0"))
+                        .toList(),
+                all.stream().filter(one -> one.device().equals("docker0")).toList(),
+                all.stream()
+                        .filter(one -> one.ip().isEmpty())
+                        .map(DeviceAddress::device)
+                        .collect(Collectors.toSet()));
     }
 
     BootReport bootFromDrive(String document) throws IOException, InterruptedException {

@@ -73,6 +73,8 @@ public enum FindingCode {
             + " as intended."),
     CLUSTER_SECRET("The cluster secret is invalid, or another setting does not work with it."),
     EXPOSED_SECRET("The cluster secret is in a place that other users can read."),
+    ADDRESS_CHOICE("$private_ipv4 is a guess, differs from the platform's network data, or has changed since the last"
+            + " boot. It is applied. Set coreos.private-network to choose it."),
     EMBEDDED_SECTION("The coreos section in write_files has another path than /run/muster/coreos.yaml, cannot be read,"
             + " or is not the only one. It is not applied."),
     OPEN_CLUSTER("The member accepts connections from the network without a certificate. Whoever can write fleet's keys"

@@ -1,6 +1,7 @@
 package io.muster.cloudconfig.rules;
 
 import io.muster.cloudconfig.document.ContentEncoding;
+import io.muster.cloudconfig.document.PrivateNetworkChoice;
 import io.muster.cloudconfig.document.Value;
 import io.muster.cloudconfig.document.YamlNode;
 import io.muster.cloudconfig.document.YamlNode.Style;
@@ -193,7 +194,16 @@ public final class SchemaCheck {
                                 ? Optional.of(section(mapping, section, path))
                                 : Optional.empty();
                 };
-        if (fits.isEmpty()) {
+        if (path.replace('-', '_').equals("coreos." + PrivateNetworkChoice.KEY)
+                && !(fits.orElse(null) instanceof Value.Text text
+                        && !text.value().isEmpty())) {
+            // if it were ignored, the member would register an address that the user has ruled out
+            report.error(
+                    at,
+                    FindingCode.INVALID_VALUE,
+                    "%s is %s".formatted(path, words(tree)),
+                    "write a subnet or an interface, or several with commas");
+        } else if (fits.isEmpty()) {
             security.wrongType(tree, path, at);
             report.warning(
                     at,

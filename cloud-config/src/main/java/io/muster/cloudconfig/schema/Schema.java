@@ -9,6 +9,7 @@ import static io.muster.cloudconfig.schema.SchemaKey.text;
 import static io.muster.cloudconfig.schema.SchemaKey.texts;
 
 import io.muster.cloudconfig.document.EmbeddedFile;
+import io.muster.cloudconfig.document.PrivateNetworkChoice;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -83,6 +84,12 @@ public final class Schema {
     private static KeyType.Section coreos() {
         List<SchemaKey> keys = new ArrayList<>(
                 Stream.of(OptionSection.values()).map(OptionSection::asKey).toList());
+        keys.add(pattern(
+                PrivateNetworkChoice.KEY,
+                "subnet or interface whose address becomes $private_ipv4; the boot waits for it",
+                PrivateNetworkChoice.SYNTAX,
+                PrivateNetworkChoice.SYNTAX,
+                "an IPv4 subnet such as 10.0.0.0/16, an interface such as eth1, or several with commas"));
         keys.add(section(
                 "oem",
                 "writes /etc/oem-release, if id is set",

@@ -50,7 +50,7 @@ class FindingCodeTest {
                 .collect(Collectors.joining());
 
         assertEquals(
-                "address-unset cluster-size exposed-secret open-cluster shared-identity too-large",
+                "address-choice address-unset cluster-size exposed-secret open-cluster shared-identity too-large",
                 Arrays.stream(FindingCode.values())
                         .map(FindingCode::toString)
                         .filter(code -> !found.contains("[" + code + "]"))

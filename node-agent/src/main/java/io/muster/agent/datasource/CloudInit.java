@@ -19,6 +19,7 @@ public record CloudInit(Path root) implements Datasource {
     /// The instance ID of a boot in which cloud-init found no datasource.
     private static final String NO_DATASOURCE = "iid-datasource-none";
 
+    private static final String INSTANCE_DATA = "run/cloud-init/instance-data.json";
     private static final String RAW = "user-data.txt";
     private static final Pattern COREOS_KEY = Pattern.compile("\\b(coreos|flatcar)[\"']?[ \\t]*+:");
 
@@ -114,7 +115,7 @@ public record CloudInit(Path root) implements Datasource {
     /// Only addresses: the hostname, keys and network are applied by cloud-init.
     @Override
     public Metadata metadata() throws FetchFailed, InterruptedException {
-        Path file = root.resolve("run/cloud-init/instance-data.json");
+        Path file = root.resolve(INSTANCE_DATA);
         return Files.exists(file)
                 ? new Metadata(
                         null,
@@ -122,6 +123,13 @@ public record CloudInit(Path root) implements Datasource {
                         InstanceData.addresses(Json.object(text(FileSource.read(file)), file.toString())),
                         null)
                 : Metadata.NONE;
+    }
+
+    @Override
+    public PlatformNetwork platformNetwork() throws InterruptedException {
+        return new ConfigDrive(root.resolve("media/configdrive"))
+                .dropletNetwork()
+                .or(PlatformNetwork.ofInstanceData(Json.optionalFile(root.resolve(INSTANCE_DATA))));
     }
 
     private byte[] stored(String name) throws FetchFailed, InterruptedException {

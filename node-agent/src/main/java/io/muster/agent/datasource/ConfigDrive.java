@@ -51,7 +51,19 @@ public record ConfigDrive(Path folder) implements Datasource {
         return true;
     }
 
-    /// The addresses, which only the drive's EC2 metadata has. It is optional, so a damaged file gives none.
+    @Override
+    public PlatformNetwork platformNetwork() throws InterruptedException {
+        return dropletNetwork()
+                .or(PlatformNetwork.ofOpenStack(Json.optionalFile(latest().resolve("network_data.json"))));
+    }
+
+    /// Only DigitalOcean's own file says which address is the anchor.
+    PlatformNetwork dropletNetwork() throws InterruptedException {
+        return PlatformNetwork.ofDigitalOcean(
+                Json.optionalFile(folder.resolve("digitalocean_meta_data.json")).path("interfaces"));
+    }
+
+    /// The addresses in the drive's EC2 metadata. It is optional, so a damaged file gives none.
     private Addresses addresses() throws InterruptedException {
         for (String version : List.of("latest", "2009-04-04")) {
             Path file = folder.resolve("ec2").resolve(version).resolve("meta-data.json");

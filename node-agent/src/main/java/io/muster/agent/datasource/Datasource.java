@@ -39,6 +39,11 @@ public interface Datasource {
         return false;
     }
 
+    /// The platform's network data. It is optional, so damaged data counts as none.
+    default PlatformNetwork platformNetwork() throws InterruptedException {
+        return PlatformNetwork.NONE;
+    }
+
     /// The meta-data of the platform.
     default Metadata metadata() throws FetchFailed, InterruptedException {
         return Metadata.NONE;

@@ -28,7 +28,7 @@ public final class Ip {
         return parse(text).map(Ip::print).orElse(null);
     }
 
-    static boolean isV4(String text) {
+    public static boolean isV4(String text) {
         return parse(text).filter(Inet4Address.class::isInstance).isPresent();
     }
 

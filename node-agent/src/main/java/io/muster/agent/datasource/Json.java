@@ -3,6 +3,9 @@ package io.muster.agent.datasource;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +37,17 @@ public final class Json {
                                             : e.getLocation().getLineNr(),
                                     e.getOriginalMessage()),
                     e);
+        }
+    }
+
+    /// The object in a file, or an empty node if the file is missing or damaged.
+    static JsonNode optionalFile(Path file) throws InterruptedException {
+        try {
+            return Files.exists(file)
+                    ? object(new String(FileSource.read(file), StandardCharsets.UTF_8), file.toString())
+                    : MAPPER.missingNode();
+        } catch (FetchFailed _) {
+            return MAPPER.missingNode();
         }
     }
 
