@@ -62,6 +62,7 @@ public final class Member implements MemberView, AutoCloseable {
     private final MemberParts parts;
     private final PeerPort peerPort;
     private volatile Optional<Healing> healing = Optional.empty();
+    private volatile Supplier<Optional<String>> unreadiness = Optional::empty;
 
     private Member(MemberParts parts, PeerPort peerPort) {
         this.peerPort = peerPort;
@@ -395,6 +396,16 @@ public final class Member implements MemberView, AutoCloseable {
     /// States that healing is configured. Call it before [#report].
     public void healWith(Healing configured) {
         healing = Optional.of(configured);
+    }
+
+    /// Sets the source of [#unreadiness], which must not block.
+    public void judgeReadinessBy(Supplier<Optional<String>> source) {
+        unreadiness = source;
+    }
+
+    @Override
+    public Optional<String> unreadiness() {
+        return unreadiness.get();
     }
 
     /// Adds what only the server knows to this member's figures. The source must not block.

@@ -95,6 +95,11 @@ public interface MemberStatus {
         return Optional.empty();
     }
 
+    /// Why no other machine may be stopped yet, although this member serves. It fails `/readyz`.
+    default Optional<String> unreadiness() {
+        return Optional.empty();
+    }
+
     /// What the links that another member opens to this one show.
     default CallingPeer caller(long other) {
         return CallingPeer.UNKNOWN;

@@ -75,12 +75,10 @@ final class ConfigCheck {
         attempt(() -> BackupConfig.load(config));
         attempt(() -> LogOutputs.check(config.logging().outputs()));
         listeners(config.addresses().listenClients(), "listen-client-urls");
-        if (proxy) {
-            ProxyServer.warning(config).ifPresent(this::warn);
-        } else {
+        if (!proxy) {
             listeners(config.addresses().listenPeers(), "listen-peer-urls");
-            listeners(config.addresses().listenMetrics(), "listen-metrics-urls");
         }
+        listeners(config.addresses().listenMetrics(), "listen-metrics-urls");
         if (empty && !wasProxy) {
             bootstrap(proxy);
         }

@@ -158,6 +158,7 @@ public final class KeyspaceServer implements RunningServer {
                 return;
             }
             stopServing();
+            launch.metrics().close();
             Member member = current.member();
             if (member.gone().isDone() && !(member.status().index() == 0 && discardIfEmpty())) {
                 recordRemoval();

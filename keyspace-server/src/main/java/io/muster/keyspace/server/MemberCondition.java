@@ -43,6 +43,10 @@ record MemberCondition(ServerConfig config, Member member) {
         if (self.isEmpty() || isJoining(self.get())) {
             return new ServiceCondition(Level.WAITING, "the member is joining its cluster, and still catching up");
         }
+        Optional<String> unready = member.isLearner() ? Optional.empty() : member.unreadiness();
+        if (unready.isPresent()) {
+            return new ServiceCondition(Level.WAITING, unready.get());
+        }
         return moved.map(text -> new ServiceCondition(Level.NOTE, text))
                 .orElseGet(() -> member.isLearner()
                         ? new ServiceCondition(

@@ -29,14 +29,17 @@ import org.jspecify.annotations.Nullable;
 /// Starts a member whose identity is known, after a repair if its data is damaged.
 ///
 /// @param written what this process has written into the data directory, if anything
+/// @param joined whether a running cluster has added the member during this start
 /// @param forced whether to start a new cluster from the member's data
 /// @param repairLimit how long to wait for the other members to grant a repair
 record MemberLaunch(
         ServerConfig config,
         Membership membership,
         ServerTlsSetup tls,
+        MetricsUrls metrics,
         MemberMode mode,
         @Nullable WrittenState written,
+        boolean joined,
         boolean forced,
         Machine machine,
         Duration repairLimit) {
@@ -47,11 +50,13 @@ record MemberLaunch(
             ServerConfig config,
             Membership membership,
             ServerTlsSetup tls,
+            MetricsUrls metrics,
             MemberMode mode,
             @Nullable WrittenState written,
+            boolean joined,
             Machine machine,
             Duration repairLimit) {
-        this(config, membership, tls, mode, written, config.forceNewCluster(), machine, repairLimit);
+        this(config, membership, tls, metrics, mode, written, joined, config.forceNewCluster(), machine, repairLimit);
     }
 
     /// Starts the member.
@@ -75,7 +80,9 @@ record MemberLaunch(
 
     /// Repairs a member that is not running, and starts it.
     ServingMember repairAndStart(RepairNeed need, Duration limit) throws StartFailure, InterruptedException {
-        MemberLaunch next = new MemberLaunch(config, membership, tls, mode, null, false, machine, limit);
+        MemberLaunch next =
+                new MemberLaunch(config, membership, tls, metrics, mode, null, false, false, machine, limit);
+        metrics.waitFor("the member waits for its repair");
         try (RepairWait wait = Member.awaitRepair(next.settings(() -> V3Roots.UNKNOWN), machine, need)) {
             awaitGrant(wait, limit);
         } catch (UnusableDataDir | ListenFailure e) {

@@ -10,22 +10,21 @@ import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.proxy.ClusterFile;
+import io.muster.keyspace.server.proxy.ProxyProbes;
+import io.muster.keyspace.server.ready.SpareReadiness;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.PeerProbe;
 import io.muster.member.cluster.RunningCluster;
-import io.muster.member.peer.MemberFigures;
-import io.muster.member.peer.PeerFigures;
-import io.muster.member.peer.Vitals;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Whether a proxy reaches its cluster and, if it was meant to be a member, whether the cluster lacks one. It asks the
-/// peer ports, which need no user.
+/// Whether a proxy reaches its cluster and, if it was meant to be a member, whether the cluster lacks one. It rests on
+/// the checks of `/readyz`, and adds the remedy.
 ///
 /// @param known the peer URLs with which the proxy has started
-record ProxyCondition(ServerConfig config, ClusterFile file, List<String> known, ClientTls tls) {
+record ProxyCondition(ServerConfig config, ClusterFile file, List<String> known, ClientTls tls, ProxyProbes probes) {
     ServiceCondition get() throws InterruptedException {
         boolean fallback = config.proxy().fallback();
         String role = fallback ? "this server runs as a proxy, because its cluster was full" : "this server is a proxy";
@@ -44,50 +43,73 @@ record ProxyCondition(ServerConfig config, ClusterFile file, List<String> known,
                                                 ? "the cluster secret " + failures
                                                 : "the peer certificates")));
             }
-            return fallback ? ofFallback(role, http, cluster.get()) : new ServiceCondition(Level.OK, role);
+            Optional<ServiceCondition> incomplete = fallback ? ofVoters(role, http) : Optional.empty();
+            return incomplete.isPresent() ? incomplete.get() : ofReads(role, fallback);
         } catch (IOException e) {
             return new ServiceCondition(Level.FAILED, role + ", and cannot read its members: " + Reason.of(e));
         }
     }
 
-    private ServiceCondition ofFallback(String role, WebClient http, RunningCluster cluster)
-            throws InterruptedException {
-        List<MemberInfo> voters =
-                cluster.members().stream().filter(member -> !member.learner()).toList();
-        List<MemberInfo> running = new ArrayList<>();
-        for (MemberInfo voter : voters) {
-            if (RunningCluster.ask(http, voter.peerUrls(), _ -> {})
-                    .filter(found -> found.clusterId() == cluster.clusterId())
-                    // etcd and releases before 0.3.0 send no ID.
-                    .filter(found -> found.memberId() == 0 || found.memberId() == voter.id())
-                    .isPresent()) {
-                running.add(voter);
-            }
+    private ServiceCondition ofReads(String role, boolean fallback) {
+        String fault = probes.readFault().join();
+        if (!fault.isEmpty()) {
+            return new ServiceCondition(Level.WAITING, role + ", but " + fault + "; run etcdctl doctor");
         }
-        int meant = Math.max(voters.size(), targetSize(running));
-        String remedy = "node-agent join makes it a member"
+        return fallback
+                ? new ServiceCondition(Level.NOTE, role + ". " + promotion())
+                : new ServiceCondition(Level.OK, role);
+    }
+
+    private Optional<ServiceCondition> ofVoters(String role, WebClient http) throws InterruptedException {
+        SpareReadiness found = probes.voters().join();
+        String state = role + ", but " + found.obstacle().orElse("") + ". ";
+        return switch (found) {
+            case SpareReadiness.Complete _ -> Optional.empty();
+            case SpareReadiness.Isolated _, SpareReadiness.Unsettled _ ->
+                Optional.of(new ServiceCondition(Level.WAITING, state + "If this persists, run etcdctl doctor"));
+            case SpareReadiness.NoQuorum lost ->
+                Optional.of(
+                        new ServiceCondition(
+                                Level.FAILED,
+                                state + "No machine can join without a quorum. "
+                                        + refusalOf(http, lost.missing())
+                                                .orElse(
+                                                        "Start the missing members, or if they are lost, run etcdctl recover on a remaining one")));
+            case SpareReadiness.Incomplete lacking -> Optional.of(ofIncomplete(state, http, lacking));
+        };
+    }
+
+    private ServiceCondition ofIncomplete(String state, WebClient http, SpareReadiness.Incomplete cluster)
+            throws InterruptedException {
+        boolean vacancy = cluster.voters() < cluster.targetSize();
+        if (config.promotesProxy()
+                && (vacancy || config.join().orElseThrow().replaceAfter().isPositive())) {
+            return new ServiceCondition(
+                    Level.WAITING,
+                    state
+                            + (vacancy
+                                    ? "It asks for the vacant place"
+                                    : "It replaces a lost member after join-replace-after"));
+        }
+        String remedy = cluster.missing().isEmpty()
+                ? ""
+                : refusalOf(http, cluster.missing())
+                                .orElse("Start the missing member, or if it is lost, run etcdctl member remove ID")
+                        + ". ";
+        return new ServiceCondition(
+                cluster.toleratesFailure() ? Level.WAITING : Level.FAILED, state + remedy + promotion());
+    }
+
+    private String promotion() {
+        return "node-agent join makes it a member"
                 + (config.promotesProxy() ? "; it is" : "; with join: auto, it is")
                 + " promoted by itself when a place opens";
-        if (running.size() == meant || running.size() > voters.size() / 2 + 1) {
-            return new ServiceCondition(Level.NOTE, role + ". " + remedy);
-        }
-        boolean heals = config.promotesProxy()
-                && config.join().orElseThrow().replaceAfter().isPositive();
-        return new ServiceCondition(
-                heals ? Level.WAITING : Level.FAILED,
-                role + ", but only " + running.size() + " of " + meant
-                        + " members run, so the cluster tolerates no failure. "
-                        + (heals
-                                ? "It replaces a lost member after join-replace-after"
-                                : refusal(
-                                                        http,
-                                                        voters.stream()
-                                                                .filter(voter -> !running.contains(voter))
-                                                                .flatMap(voter -> voter.peerUrls().stream())
-                                                                .toList())
-                                                .orElse(
-                                                        "Start the missing member, or if it is lost, run etcdctl member remove ID")
-                                        + ". " + remedy));
+    }
+
+    private Optional<String> refusalOf(WebClient http, List<MemberInfo> members) throws InterruptedException {
+        return refusal(
+                http,
+                members.stream().flatMap(member -> member.peerUrls().stream()).toList());
     }
 
     private Optional<String> refusal(WebClient http, List<String> peerUrls) throws InterruptedException {
@@ -99,17 +121,5 @@ record ProxyCondition(ServerConfig config, ClusterFile file, List<String> known,
             }
         }
         return Optional.empty();
-    }
-
-    // 0 if the members are etcd, or of an earlier release.
-    private int targetSize(List<MemberInfo> running) {
-        try (PeerFigures figures = new PeerFigures(tls)) {
-            return running.stream()
-                    .findFirst()
-                    .flatMap(member -> figures.ask(member).join())
-                    .map(MemberFigures::vitals)
-                    .map(Vitals::targetSize)
-                    .orElse(0);
-        }
     }
 }

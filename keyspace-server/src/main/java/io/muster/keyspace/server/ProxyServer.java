@@ -16,6 +16,7 @@ import io.muster.keyspace.server.proxy.ClusterEndpoints;
 import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.keyspace.server.proxy.MemberPoller;
 import io.muster.keyspace.server.proxy.ProxyPort;
+import io.muster.keyspace.server.proxy.ProxyProbes;
 import io.muster.keyspace.server.proxy.RevocationFollower;
 import io.muster.keyspace.server.proxy.RotationFollower;
 import io.muster.keyspace.wire.Diagnosis.Problem;
@@ -34,6 +35,7 @@ public final class ProxyServer implements RunningServer {
 
     private final ServerConfig config;
     private final ProxyPort port;
+    private final MetricsUrls metrics;
     private final ProxyCondition condition;
     private final ConditionList conditions;
     private final Optional<SecretUpkeep> secret;
@@ -43,6 +45,7 @@ public final class ProxyServer implements RunningServer {
     private ProxyServer(
             ServerConfig config,
             ProxyPort port,
+            MetricsUrls metrics,
             ProxyCondition condition,
             ConditionList conditions,
             Optional<SecretUpkeep> secret,
@@ -53,12 +56,14 @@ public final class ProxyServer implements RunningServer {
         this.conditions = conditions;
         this.config = config;
         this.port = port;
+        this.metrics = metrics;
     }
 
     /// Starts a proxy. If it finds no members at first, it continues to search.
     ///
     /// @param peerUrls where to look for members, unless it has saved their addresses
-    static ProxyServer start(ServerConfig config, ServerTlsSetup tls, ClientSockets sockets, List<String> peerUrls)
+    static ProxyServer start(
+            ServerConfig config, ServerTlsSetup tls, ClientSockets sockets, MetricsUrls metrics, List<String> peerUrls)
             throws StartFailure, InterruptedException {
         LOG.info("proxy: this proxy forwards the v2 API and the v3 JSON gateway, but not gRPC");
         try {
@@ -68,7 +73,7 @@ public final class ProxyServer implements RunningServer {
                 LOG.info("proxy: using peer urls {}", peerUrls);
             }
             List<String> known = remembered.isPresent() ? remembered(config, file, remembered.get()) : peerUrls;
-            return start(config, tls, sockets, file, afterAdoption(config, known));
+            return start(config, tls, sockets, metrics, file, afterAdoption(config, known));
         } catch (IOException e) {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
         }
@@ -78,7 +83,12 @@ public final class ProxyServer implements RunningServer {
     ///
     /// @param known the known peer URLs of members
     static ProxyServer start(
-            ServerConfig config, ServerTlsSetup tls, ClientSockets sockets, ClusterFile file, List<String> known)
+            ServerConfig config,
+            ServerTlsSetup tls,
+            ClientSockets sockets,
+            MetricsUrls metrics,
+            ClusterFile file,
+            List<String> known)
             throws InterruptedException {
         var conditions = new ConditionList(System::nanoTime);
         conditions.include(new OpenPorts(config, tls)::ofProxy);
@@ -101,10 +111,12 @@ public final class ProxyServer implements RunningServer {
         Optional<SecretUpkeep> secret =
                 SecretUpkeep.begin(config, tls, revocations::generations, () -> true, conditions);
         secret.ifPresent(SecretUpkeep::closeExpiredConnections);
+        var probes = new ProxyProbes(endpoints, config.proxy().fallback(), tls.toPeers(), tls.toClientPorts());
         ProxyPort port = ProxyPort.start(
                 sockets.listeners(
                         config.addresses().listenClients(), config.addresses()::traffic, tls.metricsAndProxy()),
                 endpoints,
+                probes,
                 tls.toClientPorts(),
                 config.proxy(),
                 config.clients(),
@@ -113,12 +125,13 @@ public final class ProxyServer implements RunningServer {
                 meters);
         LOG.info(
                 "proxy: listening for client requests on {}", config.addresses().listenClients());
-        warning(config).ifPresent(LOG::warn);
+        metrics.serve(port::addMonitoringTo);
         conditions.current().forEach(found -> LOG.warn("{}", found.line()));
         return new ProxyServer(
                 config,
                 port,
-                new ProxyCondition(config, file, known, tls.toPeers()),
+                metrics,
+                new ProxyCondition(config, file, known, tls.toPeers(), probes),
                 conditions,
                 secret,
                 config.tls().secret().map(given -> poll(config, given, endpoints, revocations, conditions)));
@@ -143,13 +156,6 @@ public final class ProxyServer implements RunningServer {
             // The ports have already loaded the same file.
             throw new IllegalStateException(e.line(), e);
         }
-    }
-
-    /// The warning about a listener that only a member opens.
-    static Optional<String> warning(ServerConfig config) {
-        return config.addresses().listenMetrics().isEmpty()
-                ? Optional.empty()
-                : Optional.of("--listen-metrics-urls has no effect on a proxy; scrape /metrics on its client URLs");
     }
 
     @Override
@@ -177,7 +183,13 @@ public final class ProxyServer implements RunningServer {
     }
 
     @Override
-    public synchronized void close() {
+    public void close() {
+        metrics.close();
+        stopServing();
+    }
+
+    /// Closes all but the metrics URLs, which a member takes over.
+    synchronized void stopServing() {
         if (closed.getCount() > 0) {
             poller.ifPresent(MemberPoller::close);
             port.close();

@@ -4,6 +4,7 @@ import io.muster.common.os.ServiceCondition;
 import io.muster.host.process.StartFailure;
 import io.muster.http.server.ClientSockets;
 import io.muster.keyspace.membership.ClusterMode;
+import io.muster.keyspace.server.bootstrap.StartProgress;
 import io.muster.keyspace.server.config.BackupConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
@@ -92,16 +93,24 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         }
         ServerTlsSetup tls = ServerTlsSetup.of(config);
         ClientSockets sockets = ClientSockets.bind(config.addresses().listenClients(), "listen-client-urls");
+        MetricsUrls metrics;
+        try {
+            metrics = MetricsUrls.open(config, tls);
+        } catch (StartFailure | RuntimeException e) {
+            sockets.close();
+            throw e;
+        }
         ClusterStart start = new ClusterStart(config, tls, machine.scheduler(), ProcessHost::logLine);
         boolean standsBy = false;
         try {
             if (!proxy) {
                 ClientSockets.checkPeers(config.addresses().listenPeers());
             }
-            StartStep.Outcome outcome = start.await();
+            StartStep.Outcome outcome = StartProgress.observe(metrics::waitFor, start::await);
+            metrics.waitFor("the server is starting");
             if (outcome instanceof StartStep.Standby
                     || (outcome instanceof StartStep.Proxy waiting && waiting.standsBy())) {
-                RunningServer standby = StandbyServer.start(config, tls, sockets, machine, start, outcome);
+                RunningServer standby = StandbyServer.start(config, tls, sockets, metrics, machine, start, outcome);
                 standsBy = true;
                 return standby;
             }
@@ -110,7 +119,8 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
                 case StartStep.Resume(Membership membership, int removalStatus) -> {
                     MemberMode own = MemberMode.resume(config, tls, !origin.isEmpty(), mode);
                     yield KeyspaceServer.start(
-                            new MemberLaunch(config, membership, tls, own, written, machine, repairLimit),
+                            new MemberLaunch(
+                                    config, membership, tls, metrics, own, written, false, machine, repairLimit),
                             sockets,
                             removalStatus);
                 }
@@ -119,15 +129,25 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
                     MemberMode own =
                             MemberMode.begin(config, tls, member.mode().orElse(isNew ? mode : modeOfNew(config)));
                     yield KeyspaceServer.start(
-                            new MemberLaunch(config, member.membership(), tls, own, null, machine, repairLimit),
+                            new MemberLaunch(
+                                    config,
+                                    member.membership(),
+                                    tls,
+                                    metrics,
+                                    own,
+                                    null,
+                                    member instanceof StartStep.Join,
+                                    machine,
+                                    repairLimit),
                             sockets);
                 }
-                case StartStep.Proxy found -> ProxyServer.start(config, tls, sockets, found.peerUrls());
+                case StartStep.Proxy found -> ProxyServer.start(config, tls, sockets, metrics, found.peerUrls());
                 case StartStep.Refuse refusal -> throw refusal.failure();
                 case StartStep.Standby _ -> throw new IllegalStateException("a standby always stands by");
             };
         } catch (StartFailure | InterruptedException | RuntimeException e) {
             sockets.close();
+            metrics.close();
             throw e;
         } finally {
             if (!standsBy) {

@@ -3,7 +3,6 @@ package io.muster.keyspace.server;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.muster.api.v2.ClientApi;
-import io.muster.api.v2.MonitoringPort;
 import io.muster.api.v2.V3Roots;
 import io.muster.api.v3.V3Runtime;
 import io.muster.api.v3.call.V3Policy;
@@ -13,7 +12,6 @@ import io.muster.host.process.EtcdMeterNames;
 import io.muster.host.process.OffsetClock;
 import io.muster.host.process.StartFailure;
 import io.muster.http.server.ClientSockets;
-import io.muster.http.server.ServerUrl;
 import io.muster.http.tls.CertificateMeters;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.condition.ConditionList;
@@ -21,6 +19,7 @@ import io.muster.keyspace.server.config.BackupConfig;
 import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.pod.ScaleDown;
+import io.muster.keyspace.server.ready.VoterReadiness;
 import io.muster.keyspace.server.token.AddressPublisher;
 import io.muster.keyspace.server.v04.MachineChanges;
 import io.muster.keyspace.server.v04.MachineHeartbeat;
@@ -34,7 +33,6 @@ import io.muster.storage.EtcdGuard;
 import io.muster.storage.TakenOverDir;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -51,7 +49,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
     record Services(
             V3Runtime v3,
             ClientApi api,
-            Optional<MonitoringPort> monitoring,
+            MetricsUrls metrics,
             ReadyLog ready,
             Optional<MachineHeartbeat> heartbeat,
             Optional<AddressPublisher> publisher,
@@ -65,7 +63,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             rotation.ifPresent(RotationCatchUp::close);
             publisher.ifPresent(AddressPublisher::close);
             heartbeat.ifPresent(MachineHeartbeat::close);
-            monitoring.ifPresent(MonitoringPort::close);
+            metrics.waitFor("the member is stopping");
             api.close();
             backup.ifPresent(BackupService.Running::close);
             secret.ifPresent(SecretUpkeep::close);
@@ -99,6 +97,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             }
         } else if (OwnRemoval.precededStart(member)) {
             sockets.close();
+            launch.metrics().waitFor(OwnRemoval.SENTENCE);
             LOG.warn("this member was removed, so it serves no clients; it stops once its peers no longer need it");
             return new ServingMember(member, Optional.empty());
         }
@@ -126,6 +125,8 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         ReplacementRehearsal.of(config, member, tls.toPeers(), publisher, scaleDown)
                 .ifPresent(member::healWith);
         member.report(vitals);
+        VoterReadiness.attachTo(member, launch.joined() && config.promotesProxy())
+                .watch();
         new CertificateMeters(tls::expiries).bindTo(meters);
         Optional<SecretUpkeep> secret = SecretUpkeep.begin(
                 config, tls, () -> member.cluster().revocations().generations(), member::hasCaughtUp, conditions);
@@ -155,17 +156,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             throw e;
         }
         LOG.info("serving clients on {}", config.addresses().listenClients());
-        Optional<MonitoringPort> monitoring;
-        try {
-            monitoring = startMonitoring(config.addresses().listenMetrics(), tls, api);
-        } catch (StartFailure | RuntimeException e) {
-            api.close();
-            backup.ifPresent(BackupService.Running::close);
-            secret.ifPresent(SecretUpkeep::close);
-            v3.close();
-            member.close();
-            throw e;
-        }
+        launch.metrics().serve(api::addMonitoringTo);
         var _ = member.v3InUse().thenCompose(_ -> api.v3Loaded());
         // The caller reports the start to systemd.
         api.v3Loaded().join();
@@ -178,7 +169,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                 Optional.of(new Services(
                         v3,
                         api,
-                        monitoring,
+                        launch.metrics(),
                         ready,
                         MachineHeartbeat.begin(
                                 config.source(),
@@ -220,15 +211,5 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         } catch (IOException e) {
             throw new StartFailure("cannot read data directory " + config.dataDir() + ": " + Reason.of(e), e);
         }
-    }
-
-    private static Optional<MonitoringPort> startMonitoring(List<ServerUrl> urls, ServerTlsSetup tls, ClientApi api)
-            throws StartFailure {
-        if (urls.isEmpty()) {
-            return Optional.empty();
-        }
-        ClientSockets sockets = ClientSockets.bind(urls, "listen-metrics-urls");
-        LOG.info("serving metrics on {}", urls);
-        return Optional.of(MonitoringPort.start(sockets.listeners(urls, tls.metricsAndProxy()), api));
     }
 }

@@ -23,6 +23,7 @@ public final class StandbyServer implements RunningServer {
 
     private final ServerConfig config;
     private final ServerTlsSetup tls;
+    private final MetricsUrls metrics;
     private final Machine machine;
     private final Thread thread;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -32,12 +33,18 @@ public final class StandbyServer implements RunningServer {
     private volatile boolean failed;
 
     private StandbyServer(
-            ServerConfig config, ServerTlsSetup tls, Machine machine, ClusterStart start, RunningServer proxy) {
+            ServerConfig config,
+            ServerTlsSetup tls,
+            MetricsUrls metrics,
+            Machine machine,
+            ClusterStart start,
+            ProxyServer proxy) {
         this.config = config;
         this.tls = tls;
+        this.metrics = metrics;
         this.machine = machine;
         this.current = proxy;
-        this.thread = Thread.ofPlatform().name("standby").daemon().unstarted(() -> standBy(start));
+        this.thread = Thread.ofPlatform().name("standby").daemon().unstarted(() -> standBy(start, proxy));
     }
 
     /// Starts a proxy or a standby of etcd 0.4, which serves clients when this returns.
@@ -48,6 +55,7 @@ public final class StandbyServer implements RunningServer {
             ServerConfig config,
             ServerTlsSetup tls,
             ClientSockets sockets,
+            MetricsUrls metrics,
             Machine machine,
             ClusterStart start,
             StartStep.Outcome outcome)
@@ -56,18 +64,19 @@ public final class StandbyServer implements RunningServer {
         if (outcome instanceof StartStep.Standby(List<String> peerUrls, int activeSize)) {
             LOG.info("standing by: the cluster already has {} active machines, the limit of activeSize", activeSize);
             try {
-                proxy = ProxyServer.start(config, tls, sockets, ClusterFile.ofStandby(config.dataDir()), peerUrls);
+                proxy = ProxyServer.start(
+                        config, tls, sockets, metrics, ClusterFile.ofStandby(config.dataDir()), peerUrls);
             } catch (IOException e) {
                 throw new StartFailure("cannot use " + Reason.of(config.dataDir(), e), e);
             }
         } else {
-            proxy = ProxyServer.start(config, tls, sockets, ((StartStep.Proxy) outcome).peerUrls());
+            proxy = ProxyServer.start(config, tls, sockets, metrics, ((StartStep.Proxy) outcome).peerUrls());
             if (config.promotesProxy()) {
                 LOG.info("--join=auto: this proxy becomes a member when the cluster has a place for it");
             }
         }
         start.reportRefusalsTo(proxy.conditions().add(BackgroundJob.JOIN));
-        StandbyServer server = new StandbyServer(config, tls, machine, start, proxy);
+        StandbyServer server = new StandbyServer(config, tls, metrics, machine, start, proxy);
         server.thread.start();
         return server;
     }
@@ -112,7 +121,7 @@ public final class StandbyServer implements RunningServer {
         }
     }
 
-    private void standBy(ClusterStart start) {
+    private void standBy(ClusterStart start, ProxyServer proxy) {
         try {
             StartStep.Outcome outcome;
             try (start) {
@@ -122,7 +131,7 @@ public final class StandbyServer implements RunningServer {
                 // It stays a proxy.
                 return;
             }
-            becomeMember(member).awaitStop();
+            becomeMember(member, proxy).awaitStop();
         } catch (InterruptedException e) {
             LOG.debug("no longer standing by");
         } catch (StartFailure e) {
@@ -135,13 +144,14 @@ public final class StandbyServer implements RunningServer {
         close();
     }
 
-    private synchronized RunningServer becomeMember(StartStep.NewMember role)
+    private synchronized RunningServer becomeMember(StartStep.NewMember role, ProxyServer proxy)
             throws StartFailure, InterruptedException {
         if (closed.getCount() == 0) {
             throw new InterruptedException("closed in the meantime");
         }
         LOG.info("the cluster has a place: this proxy becomes a member");
-        current.close();
+        metrics.waitFor("this proxy is becoming a member");
+        proxy.stopServing();
         ProxyConversion.clear(config.dataDir());
         ClientSockets sockets = ClientSockets.bind(config.addresses().listenClients(), "listen-client-urls");
         try {
@@ -151,8 +161,10 @@ public final class StandbyServer implements RunningServer {
                             config,
                             role.membership(),
                             tls,
+                            metrics,
                             MemberMode.begin(config, tls, role.mode().orElseGet(() -> ModeRules.ofSettings(config))),
                             null,
+                            role instanceof StartStep.Join,
                             machine,
                             MemberLaunch.UNLIMITED),
                     sockets);

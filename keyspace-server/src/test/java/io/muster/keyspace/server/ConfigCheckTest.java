@@ -90,10 +90,10 @@ class ConfigCheckTest {
     }
 
     @Test
-    void warnsThatAProxyHasNoMetricsListener() throws Exception {
-        ConfigCheck check = check(place(), "--proxy=on", "--listen-metrics-urls=http://127.0.0.1:3");
+    void checksTheMetricsUrlOfAProxy() throws Exception {
+        ConfigCheck check = check(place(), "--proxy=on", "--listen-metrics-urls=http://localhost:1");
 
-        assertTrue(check.report().contains("--listen-metrics-urls has no effect"), check.report());
+        assertTrue(check.report().contains("cannot listen on both"), check.report());
     }
 
     @Test

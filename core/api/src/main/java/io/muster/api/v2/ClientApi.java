@@ -191,12 +191,8 @@ public final class ClientApi implements AutoCloseable {
         passwords.close();
     }
 
-    Duration clientTimeout() {
-        return usage.patience();
-    }
-
     /// Adds what a port for monitoring alone offers.
-    void addMonitoringTo(Routes routes) {
+    public void addMonitoringTo(Routes routes) {
         status.addTo(routes);
         probes.addTo(routes);
         monitoring.addMetricsTo(routes);

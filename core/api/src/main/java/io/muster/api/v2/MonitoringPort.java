@@ -7,30 +7,76 @@ import io.muster.http.server.Gatekeeper;
 import io.muster.http.server.HttpServerSetup;
 import io.muster.http.server.PortUsage;
 import io.muster.http.server.Routes;
+import io.muster.keyspace.wire.HealthJson;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
-/// A port with nothing but metrics and probes, for programs that must not reach the keys.
+/// A port with nothing but metrics and probes, for programs that must not reach the keys. It stays open while
+/// its server waits, changes its role or is repaired.
 public final class MonitoringPort implements AutoCloseable {
+    private static final Gatekeeper OPEN = Gatekeeper.withoutUsers(Audience.ANYONE);
+
+    private final Routes routes = newRoutes();
+    private final Routes waiting = newRoutes();
     private final Javalin javalin;
+    private volatile String reason = "the server is starting";
 
-    private MonitoringPort(Javalin javalin) {
-        this.javalin = javalin;
-    }
-
-    /// Starts to serve.
-    ///
-    /// @param sockets already bound; closed together with this port
-    public static MonitoringPort start(List<HttpServerSetup.Listener> sockets, ClientApi member) {
-        Routes routes = new Routes("metrics", Gatekeeper.withoutUsers(Audience.ANYONE));
-        member.addMonitoringTo(routes);
-        PortUsage usage = PortUsage.ofSidePort(member.clientTimeout());
-        Javalin javalin = Javalin.create(config -> {
+    private MonitoringPort(List<HttpServerSetup.Listener> sockets, Duration clientTimeout) {
+        addWaitingTo(waiting);
+        routes.replaceWith(waiting);
+        PortUsage usage = PortUsage.ofSidePort(clientTimeout);
+        javalin = Javalin.create(config -> {
             HttpServerSetup.apply(config);
             config.jetty.modifyServer(server -> server.setHandler(new EntryHandler(routes, usage)));
             HttpServerSetup.listen(config, sockets, usage);
         });
-        javalin.start();
-        return new MonitoringPort(javalin);
+    }
+
+    /// Starts to serve, as for a server that waits.
+    ///
+    /// @param sockets already bound; closed together with this port
+    public static MonitoringPort start(List<HttpServerSetup.Listener> sockets, Duration clientTimeout) {
+        var port = new MonitoringPort(sockets, clientTimeout);
+        port.javalin.start();
+        return port;
+    }
+
+    /// Serves the routes that this adds, instead of the present ones.
+    public void serve(Consumer<Routes> source) {
+        Routes next = newRoutes();
+        source.accept(next);
+        routes.replaceWith(next);
+    }
+
+    /// Passes `/livez` from now on, and fails all other requests with this reason, which anyone can read.
+    public void waitFor(String reason) {
+        this.reason = reason;
+        routes.replaceWith(waiting);
+    }
+
+    private static Routes newRoutes() {
+        return new Routes("metrics", OPEN);
+    }
+
+    private void addWaitingTo(Routes table) {
+        ProbeRoutes.serveLive(table);
+        // No parameter excludes this check.
+        var started = new ProbeRoutes.ProbeCheck("started", () -> CompletableFuture.completedFuture(reason));
+        for (String path : List.of(ProbeRoutes.READY, ProbeRoutes.READY + "/{check}")) {
+            table.serve(
+                    path,
+                    ProbeRoutes.METHODS,
+                    Audience.ANYONE,
+                    context -> ProbeRoutes.answer(context, List.of(started)));
+        }
+        table.serve("/health", "GET", Audience.ANYONE, context -> context.status(503)
+                .contentType(Routes.JSON)
+                .result(HealthJson.write(false, reason, "")));
+        for (String path : List.of("/metrics", "/version")) {
+            table.serve(path, "GET", Audience.ANYONE, context -> Routes.text(context, 503, reason + "\n"));
+        }
     }
 
     @Override

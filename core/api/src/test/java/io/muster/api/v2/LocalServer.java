@@ -70,6 +70,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
     private final CountedKeyspace keyspace;
     private final String url;
     private final ClientApi api;
+    private final ClientSettings settings;
     private volatile Divergence divergence = Divergence.NONE;
     private volatile Runnable catchUp = () -> {};
     private volatile BooleanSupplier partial = () -> false;
@@ -79,6 +80,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
 
     private LocalServer(ManualClock clock, ClientSettings settings, V3Port.Source v3, @Nullable ServerTls tls)
             throws IOException {
+        this.settings = settings;
         this.clock = clock;
         this.local = new LocalKeyspace(clock);
         this.keyspace = new CountedKeyspace(local);
@@ -157,7 +159,11 @@ public final class LocalServer implements AutoCloseable, MemberView {
 
     /// Another port of this server, for monitoring alone.
     MonitoringPort monitor(ServerSocketChannel socket) {
-        return MonitoringPort.start(List.of(HttpServerSetup.Listener.on(socket, null)), api);
+        var port = MonitoringPort.start(
+                List.of(HttpServerSetup.Listener.on(socket, null)),
+                settings.limits().patience());
+        port.serve(api::addMonitoringTo);
+        return port;
     }
 
     void loseLeader() {

@@ -5,10 +5,6 @@ import io.muster.consensus.MemberRole;
 import io.muster.consensus.Outbox;
 import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.Command;
-import io.muster.keyspace.ErrorCode;
-import io.muster.keyspace.Failure;
-import io.muster.keyspace.Key;
-import io.muster.keyspace.Read;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.Store;
@@ -31,10 +27,6 @@ public final class VersionRaiser {
 
     // A member that is only starting is not worth a message.
     private static final int REPORT_AFTER_TICKS = 100;
-
-    // Only the wait for the leader's commit index matters.
-    private static final Read CATCH_UP =
-            new Read(Key.of("/_muster/version"), false, false, Read.Consistency.LINEARIZABLE);
 
     private final long self;
     private final RaftEngine engine;
@@ -95,8 +87,8 @@ public final class VersionRaiser {
     /// Does the same for a publication at the discovery token. For any thread of any member, because the leader may
     /// have no token.
     public void raiseForToken() {
-        var _ = keyspace.get(CATCH_UP).thenAccept(outcome -> {
-            if (!(outcome instanceof Failure failure) || failure.code() == ErrorCode.KEY_NOT_FOUND) {
+        var _ = keyspace.barrier().thenAccept(failure -> {
+            if (failure.isEmpty()) {
                 engine.execute(() -> raiseFor(Feature.MEMBER_PLAN));
             }
         });

@@ -15,10 +15,11 @@ public final class StartProgress {
         T run() throws StartFailure, InterruptedException;
     }
 
-    /// Runs a start. The listener gets a sentence with the cause of each wait.
+    /// Runs a start. The listener gets a sentence with the cause of each wait, as do those of the callers.
     public static <T> T observe(Consumer<String> listener, Start<T> start) throws StartFailure, InterruptedException {
         try {
-            return ScopedValue.where(LISTENER, listener).call(start::run);
+            return ScopedValue.where(LISTENER, listener.andThen(LISTENER.orElse(_ -> {})))
+                    .call(start::run);
         } catch (StartFailure | InterruptedException | RuntimeException e) {
             throw e;
         } catch (Exception e) {

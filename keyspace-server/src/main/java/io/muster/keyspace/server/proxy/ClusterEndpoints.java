@@ -64,7 +64,7 @@ public final class ClusterEndpoints implements MemberEndpoints, AutoCloseable {
     private final PollThread thread;
     private volatile List<String> clientUrls = List.of();
     private volatile List<String> foreignUrls = List.of();
-    private @Nullable RunningCluster last;
+    private volatile @Nullable RunningCluster last;
     private List<String> peerUrls;
     private long hintsDue = System.nanoTime();
     private boolean responded;
@@ -106,6 +106,11 @@ public final class ClusterEndpoints implements MemberEndpoints, AutoCloseable {
         this.thread = new PollThread("proxy-endpoints", refreshing.guard(this::lookFromTimeToTime));
     }
 
+    /// The cluster as a member has last described it.
+    Optional<RunningCluster> cluster() {
+        return Optional.ofNullable(last);
+    }
+
     List<String> all() {
         List<String> other = foreignUrls;
         return other.isEmpty()
@@ -127,6 +132,11 @@ public final class ClusterEndpoints implements MemberEndpoints, AutoCloseable {
             LOG.warn("marked endpoint {} unavailable", url);
         }
         failedAt.put(url, now);
+        hurry.release();
+    }
+
+    /// Asks the members again soon.
+    void refreshSoon() {
         hurry.release();
     }
 

@@ -3,6 +3,7 @@ package io.muster.keyspace.server.proxy;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.muster.api.console.V3ConsoleRoutes;
 import io.muster.api.keys.ClientSettings;
+import io.muster.api.v2.ProbeRoutes;
 import io.muster.api.v3.gateway.GatewayPaths;
 import io.muster.http.server.EntryHandler;
 import io.muster.http.server.Exchange;
@@ -71,6 +72,7 @@ final class ProxyHandler extends EntryHandler {
         if (readonly
                 && !request.getMethod().equals("GET")
                 && !path.decoded().equals(METRICS)
+                && !(request.getMethod().equals("HEAD") && ProbeRoutes.contains(path.decoded()))
                 && !GatewayPaths.isRead(path.decoded())) {
             // Jetty closes the connection if the body is still to come, so the client must not reuse it.
             response.getHeaders().put(HttpHeader.CONNECTION, "close");

@@ -22,6 +22,7 @@ import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.wire.Diagnosis;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.keyspace.wire.Exposure;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -37,10 +38,13 @@ public final class ProxyPort implements AutoCloseable {
     private final GrpcRejection grpc;
     private final Javalin javalin;
     private final ConditionList conditions;
+    private final ProxyProbes probes;
+    private final ProxyHandler handler;
 
     private ProxyPort(
             List<HttpServerSetup.Listener> sockets,
             ClusterEndpoints endpoints,
+            ProxyProbes probes,
             ClientTls tls,
             ProxySettings settings,
             ClientSettings clients,
@@ -53,10 +57,12 @@ public final class ProxyPort implements AutoCloseable {
         this.forwarder = new Forwarder(endpoints, settings, tls, meters);
         PortUsage usage = PortUsage.ofProxyPort(clients.limits(), meters);
         Routes routes = new Routes("proxy", Gatekeeper.withoutUsers(Audience.ANYONE, Audience.UPSTREAM_USERS));
-        ProxyHandler handler = new ProxyHandler(routes, forwarder, settings.readonly(), usage, clients, gateway);
+        this.probes = probes;
+        this.handler = new ProxyHandler(routes, forwarder, settings.readonly(), usage, clients, gateway);
         routes.serve(ProxyHandler.METRICS, "GET", Audience.ANYONE, this::showMetrics);
         routes.serve(ProxyHandler.CONFIG, "GET", Audience.ANYONE, context -> showEndpoints(context, settings));
         routes.serve(Diagnosis.PROXY_PATH, "GET", Audience.ANYONE, this::showConditions);
+        probes.addTo(routes);
         routes.add(
                 new Route(Route.ANY_METHOD, "/*", Audience.UPSTREAM_USERS, Body.flat(clients.maxRequestBytes())),
                 handler::forward);
@@ -74,16 +80,26 @@ public final class ProxyPort implements AutoCloseable {
     public static ProxyPort start(
             List<HttpServerSetup.Listener> sockets,
             ClusterEndpoints endpoints,
+            ProxyProbes probes,
             ClientTls tls,
             ProxySettings settings,
             ClientSettings clients,
             boolean gateway,
             ConditionList conditions,
             PrometheusMeterRegistry meters) {
-        ProxyPort port = new ProxyPort(sockets, endpoints, tls, settings, clients, gateway, conditions, meters);
+        ProxyPort port = new ProxyPort(sockets, endpoints, probes, tls, settings, clients, gateway, conditions, meters);
         port.forwarder.start();
         port.javalin.start();
         return port;
+    }
+
+    /// Adds what a port for monitoring alone offers.
+    public void addMonitoringTo(Routes routes) {
+        routes.serve(ProxyHandler.METRICS, "GET", Audience.ANYONE, this::showMetrics);
+        probes.addTo(routes);
+        for (String path : List.of("/health", "/version")) {
+            routes.add(new Route("GET", path, Audience.ANYONE, Body.IGNORED), handler::forward);
+        }
     }
 
     /// Stops accepting clients, ends open requests and releases the ports.
@@ -91,6 +107,7 @@ public final class ProxyPort implements AutoCloseable {
     public void close() {
         javalin.stop();
         grpc.close();
+        probes.close();
         forwarder.close();
         endpoints.close();
     }
@@ -106,10 +123,22 @@ public final class ProxyPort implements AutoCloseable {
         context.status(200).contentType(METRICS_TYPE).result(meters.scrape(METRICS_TYPE));
     }
 
+    // Only this proxy knows whether it reaches every voter.
     private void showConditions(Context context) {
-        context.status(200)
-                .contentType(Routes.JSON)
-                .result(Diagnosis.ofProxy(conditions.current()).toJson());
+        Routes.respondWhen(context, probes.voterFault(), fault -> {
+            List<Problem> found = new ArrayList<>(conditions.current());
+            if (!fault.isEmpty()) {
+                found.add(new Problem(
+                        false,
+                        "proxy-fallback",
+                        "",
+                        "/readyz fails: " + fault,
+                        "stop no other machine until it passes"));
+            }
+            context.status(200)
+                    .contentType(Routes.JSON)
+                    .result(Diagnosis.ofProxy(found).toJson());
+        });
     }
 
     private void showEndpoints(Context context, ProxySettings settings) {

@@ -29,12 +29,20 @@ public final class Routes {
             exchange -> PlainText.send(404, "404 page not found\n", exchange.response(), exchange.callback()));
 
     final Gatekeeper gatekeeper;
-    private final RouteTable<Exchange, RouteHandler> table;
+    private volatile RouteTable<Exchange, RouteHandler> table;
 
     /// @param port the port's name in the log
     public Routes(String port, Gatekeeper gatekeeper) {
         this.gatekeeper = gatekeeper;
         this.table = new RouteTable<>(port, gatekeeper.audiences());
+    }
+
+    /// Serves other routes from now on. They must be complete, and have this port's gatekeeper.
+    public void replaceWith(Routes other) {
+        if (!other.gatekeeper.equals(gatekeeper)) {
+            throw new IllegalArgumentException("the routes belong to another port");
+        }
+        table = other.table;
     }
 
     /// Adds a route that never blocks.
