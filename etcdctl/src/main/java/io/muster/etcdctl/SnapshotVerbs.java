@@ -150,7 +150,7 @@ final class SnapshotVerbs {
         }
     }
 
-    // Returns false for a proxy, an earlier release, or a member whose v3 API is closed.
+    // Returns false for a read-only proxy, an earlier release, or a member whose v3 API is closed.
     private static boolean stream(Invocation run, Supplier<OutputStream> target)
             throws CommandFailure, CallFailure, IOException, InterruptedException {
         V3Options options = run.options();

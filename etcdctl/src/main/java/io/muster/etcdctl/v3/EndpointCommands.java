@@ -96,7 +96,12 @@ final class EndpointCommands {
                     .collect(Collectors.joining());
             requireNo(alarms.isEmpty() ? "" : "Active Alarm(s): " + alarms);
         } catch (CallFailure e) {
-            requireNo(e.lacksV3() || e.deniesAccess() ? "" : "Unable to fetch the alarm list");
+            if (e.lacksV3()) {
+                // A read-only proxy does not forward the call, but /health covers the alarms.
+                requireNo(HttpStatus.instead(e, run, List.of(endpoint), HttpStatus::health));
+            } else if (!e.deniesAccess()) {
+                requireNo("Unable to fetch the alarm list");
+            }
         }
         return new Healthy(false);
     }

@@ -36,7 +36,7 @@ public final class SecondLock implements AutoCloseable {
     public Result acquire(Tenure first, String value, Duration ttl, Deadline end)
             throws CommandFailure, InterruptedException {
         try {
-            // Other calls would wait for an endpoint that speaks no gRPC, such as a proxy.
+            // Other calls would wait for an endpoint that speaks no gRPC, such as an earlier release.
             var read = RangeRequest.newBuilder().setKey(run.bytes(0).concat(GoText.bytes("/")));
             run.client().probe(read.setSerializable(true).build(), RangeResponse.class);
             LeaseSession lease = LeaseSession.grant(run.client(), ttl.toSeconds());

@@ -65,7 +65,6 @@ public final class ProxyServer implements RunningServer {
     static ProxyServer start(
             ServerConfig config, ServerTlsSetup tls, ClientSockets sockets, MetricsUrls metrics, List<String> peerUrls)
             throws StartFailure, InterruptedException {
-        LOG.info("proxy: this proxy forwards the v2 API and the v3 JSON gateway, but not gRPC");
         try {
             ClusterFile file = ClusterFile.in(config.dataDir());
             Optional<List<String>> remembered = file.read();
@@ -120,7 +119,7 @@ public final class ProxyServer implements RunningServer {
                 tls.toClientPorts(),
                 config.proxy(),
                 config.clients(),
-                config.v3().servesGateway(),
+                config.v3(),
                 conditions,
                 meters);
         LOG.info(

@@ -34,7 +34,7 @@ class V3ListenersTest {
     Path root;
 
     @Test
-    void proxyForwardsTheGatewayAndExplainsGrpc() throws Exception {
+    void proxyForwardsTheGatewayAndGrpc() throws Exception {
         try (Servers servers = new Servers(root)) {
             Place member = servers.place("m");
             servers.start(member, "--compat=3.5", "--enable-v2=false", "--enable-v3=true");
@@ -63,8 +63,7 @@ class V3ListenersTest {
                 assertEquals(200, post(servers, member, "/v3/kv/put"));
                 assertTrue(lines.lines().anyMatch(line -> line.contains("\"events\"")));
             }
-            String rejection = rejection(proxy);
-            assertTrue(rejection.matches("UNIMPLEMENTED.*use the client URLs of the members.*"), rejection);
+            assertEquals("3.5.30", version(proxy));
             assertEquals(
                     "{\"etcdserver\":\"3.5.30\",\"etcdcluster\":\"3.5.0\"}",
                     servers.get(proxy.clientUrl() + "/version").body());
@@ -98,6 +97,20 @@ class V3ListenersTest {
             assertEquals(404, post(servers, member, "/v3/kv/range"));
             String rejection = rejection(member);
             assertTrue(rejection.matches("UNIMPLEMENTED.*--enable-v3.*"), rejection);
+        }
+    }
+
+    @Test
+    void disabledV3ClosesAProxyToo() throws Exception {
+        try (Servers servers = new Servers(root)) {
+            Place member = servers.place("m");
+            servers.start(member);
+            Place proxy = servers.place("proxy");
+            servers.startProxy(proxy, "--proxy=on", "--enable-v3=false", "--initial-cluster=" + member.listed());
+
+            assertEquals(404, post(servers, proxy, "/v3/kv/range"));
+            String rejection = rejection(proxy);
+            assertTrue(rejection.matches("UNIMPLEMENTED.*this proxy.*--enable-v3.*"), rejection);
         }
     }
 

@@ -137,7 +137,7 @@ final class Calls {
     private <Q extends MessageLite, A extends MessageLite> MethodDescriptor<EncodedRequest<Q>, MessageLite> descriptor(
             Method<Q, A> method, MethodType type) {
         return MethodDescriptor.newBuilder(
-                        new EncodedRequest.Reader<>(method.question(), limits.messageBytes()),
+                        new EncodedRequest.Reader<>(method.question(), method.opaque(), limits.messageBytes()),
                         ProtoLiteUtils.<MessageLite>marshaller(method.answer()))
                 .setType(type)
                 .setFullMethodName(method.name())

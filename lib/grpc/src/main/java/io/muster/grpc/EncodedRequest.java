@@ -1,5 +1,6 @@
 package io.muster.grpc;
 
+import com.google.protobuf.BytesValue;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -7,6 +8,7 @@ import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -30,19 +32,22 @@ final class EncodedRequest<Q extends MessageLite> {
             new Refusal(Code.INVALID_ARGUMENT, "the request is not a valid message for this method");
 
     private final Message type;
+    private final boolean opaque;
     private final byte @Nullable [] bytes;
     private final long objects;
     private final Refusal refusal;
 
-    private EncodedRequest(Message type, byte[] bytes) throws IOException {
+    private EncodedRequest(Message type, boolean opaque, byte[] bytes) throws IOException {
         this.type = type;
+        this.opaque = opaque;
         this.bytes = bytes;
-        this.objects = countObjects(CodedInputStream.newInstance(bytes), type.getDescriptorForType(), 0);
+        this.objects = opaque ? 0 : countObjects(CodedInputStream.newInstance(bytes), type.getDescriptorForType(), 0);
         this.refusal = MALFORMED;
     }
 
     private EncodedRequest(Message type, Refusal refusal) {
         this.type = type;
+        this.opaque = false;
         this.bytes = null;
         this.objects = 0;
         this.refusal = refusal;
@@ -51,7 +56,7 @@ final class EncodedRequest<Q extends MessageLite> {
     /// Throws nothing for a bad request, because gRPC would log a stack trace for each.
     ///
     /// @param maxBytes the limit that gRPC applies while it decompresses
-    record Reader<Q extends MessageLite>(Q type, int maxBytes)
+    record Reader<Q extends MessageLite>(Q type, boolean opaque, int maxBytes)
             implements MethodDescriptor.Marshaller<EncodedRequest<Q>> {
         @Override
         public InputStream stream(EncodedRequest<Q> request) {
@@ -63,7 +68,7 @@ final class EncodedRequest<Q extends MessageLite> {
             try {
                 byte[] bytes =
                         stream instanceof KnownLength ? stream.readNBytes(stream.available()) : stream.readAllBytes();
-                return new EncodedRequest<>((Message) type, bytes);
+                return new EncodedRequest<>((Message) type, opaque, bytes);
             } catch (IOException | StatusRuntimeException e) {
                 boolean tooLarge = Status.fromThrowable(e).getCode() == Status.Code.RESOURCE_EXHAUSTED;
                 return new EncodedRequest<>(
@@ -88,6 +93,9 @@ final class EncodedRequest<Q extends MessageLite> {
     Q parse() {
         if (bytes == null) {
             return null;
+        }
+        if (opaque) {
+            return (Q) BytesValue.of(UnsafeByteOperations.unsafeWrap(bytes));
         }
         try {
             return (Q) DiscardUnknownFieldsParser.wrap(type.getParserForType()).parseFrom(bytes);

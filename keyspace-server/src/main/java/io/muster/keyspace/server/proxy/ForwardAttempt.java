@@ -1,8 +1,6 @@
 package io.muster.keyspace.server.proxy;
 
 import io.muster.http.client.Authority;
-import io.muster.http.tls.RequestCertificates;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -48,7 +46,7 @@ final class ForwardAttempt implements Response.AsyncContentListener {
                 .method(forwarding.request().getMethod())
                 .tag(forwarder.tls().secrets())
                 .idleTimeout(forwarder.settings().readTimeout().toMillis(), TimeUnit.MILLISECONDS)
-                .headers(this::putHeaders);
+                .headers(headers -> forwarder.putHeaders(forwarding.request(), !forwarding.isRead(), headers));
         if (forwarding.body().length > 0) {
             sent.body(new BytesRequestContent(null, parts(forwarding.body())));
         }
@@ -91,9 +89,9 @@ final class ForwardAttempt implements Response.AsyncContentListener {
     }
 
     /// Whether the response shows that this proxy has already forwarded the request.
-    static boolean isLoop(Response head) {
-        String via = head.getHeaders().get(HttpHeader.VIA);
-        return head.getStatus() == LOOP_STATUS && via != null && via.startsWith(Forwarder.NAME_START);
+    static boolean isLoop(int status, HttpFields headers) {
+        String via = headers.get(HttpHeader.VIA);
+        return status == LOOP_STATUS && via != null && via.startsWith(Forwarder.NAME_START);
     }
 
     @Override
@@ -120,26 +118,6 @@ final class ForwardAttempt implements Response.AsyncContentListener {
             forwarding.onEnd(this, wanted);
         } else {
             forwarding.onFailure(this, result.getFailure());
-        }
-    }
-
-    private void putHeaders(HttpFields.Mutable headers) {
-        org.eclipse.jetty.server.Request asked = forwarding.request();
-        HopByHopHeaders.copy(asked.getHeaders(), headers);
-        RequestCertificates.passOn(asked, headers);
-        headers.remove(HttpHeader.HOST);
-        headers.remove(HttpHeader.CONTENT_LENGTH);
-        headers.remove(HttpHeader.EXPECT);
-        if (!forwarding.isRead()) {
-            // This proxy has checked the page's origin. The member would consider this proxy's own pages
-            // foreign.
-            headers.remove(HttpHeader.ORIGIN);
-        }
-        headers.add(HttpHeader.VIA, "1.1 " + forwarder.name());
-        if (asked.getConnectionMetaData().getRemoteSocketAddress() instanceof InetSocketAddress client) {
-            String address = client.getAddress().getHostAddress();
-            String prior = String.join(", ", asked.getHeaders().getValuesList("X-Forwarded-For"));
-            headers.put("X-Forwarded-For", prior.isEmpty() ? address : prior + ", " + address);
         }
     }
 

@@ -98,7 +98,7 @@ final class ForwardedRequest {
     ///
     /// @return whether the content is needed
     boolean onHead(org.eclipse.jetty.client.Response head) {
-        if (ForwardAttempt.isLoop(head)) {
+        if (ForwardAttempt.isLoop(head.getStatus(), head.getHeaders())) {
             return false;
         }
         forwarder.meters().handled(request.getMethod(), head.getStatus(), System.nanoTime() - began);
@@ -124,10 +124,7 @@ final class ForwardedRequest {
         if (answer != null) {
             answer.end();
         } else if (!wanted) {
-            forwarder.endpoints().failed(attempt.endpoint());
-            LOG.warn(
-                    "the endpoint {} leads back to this proxy; set another --advertise-client-urls on its member",
-                    attempt.endpoint());
+            forwarder.leadsBack(attempt.endpoint());
             tryNext();
         }
     }

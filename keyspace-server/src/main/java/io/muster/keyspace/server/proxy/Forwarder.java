@@ -6,8 +6,12 @@ import io.muster.http.client.BareClient;
 import io.muster.http.client.DroppedCaSweep;
 import io.muster.http.server.RequestTarget;
 import io.muster.http.tls.ClientTls;
+import io.muster.http.tls.RequestCertificates;
+import java.net.InetSocketAddress;
 import java.util.UUID;
 import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -19,6 +23,7 @@ final class Forwarder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
 
     static final String NAME_START = "muster-";
+    static final String LOOP = "this proxy has forwarded the request already";
 
     private final MemberEndpoints endpoints;
     private final ProxySettings settings;
@@ -62,6 +67,35 @@ final class Forwarder implements AutoCloseable {
     void forward(RequestTarget target, byte[] body, Request request, Response response, Callback callback) {
         meters.received(request.getMethod());
         new ForwardedRequest(this, target, body, request, response, callback).begin();
+    }
+
+    /// Sets the headers that a member gets for a request.
+    ///
+    /// @param originChecked whether this proxy has checked the page's origin. The member would consider
+    ///     this proxy's own pages foreign.
+    void putHeaders(Request asked, boolean originChecked, HttpFields.Mutable headers) {
+        HopByHopHeaders.copy(asked.getHeaders(), headers);
+        RequestCertificates.passOn(asked, headers);
+        headers.remove(HttpHeader.HOST);
+        headers.remove(HttpHeader.CONTENT_LENGTH);
+        headers.remove(HttpHeader.EXPECT);
+        if (originChecked) {
+            headers.remove(HttpHeader.ORIGIN);
+        }
+        headers.add(HttpHeader.VIA, "1.1 " + name);
+        if (asked.getConnectionMetaData().getRemoteSocketAddress() instanceof InetSocketAddress client) {
+            String address = client.getAddress().getHostAddress();
+            String prior = String.join(", ", asked.getHeaders().getValuesList("X-Forwarded-For"));
+            headers.put("X-Forwarded-For", prior.isEmpty() ? address : prior + ", " + address);
+        }
+    }
+
+    /// Records that a request to an endpoint has returned to this proxy.
+    void leadsBack(String endpoint) {
+        endpoints.failed(endpoint);
+        LOG.warn(
+                "the endpoint {} leads back to this proxy; set another --advertise-client-urls on its member",
+                endpoint);
     }
 
     /// The name of this proxy in `Via` headers.

@@ -12,9 +12,11 @@ import io.muster.http.server.Redirect;
 import io.muster.http.server.Rejection;
 import io.muster.http.server.RequestPath;
 import io.muster.http.server.Routes;
+import io.muster.http.server.WebSocket;
 import io.muster.keyspace.wire.Diagnosis;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.Set;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
@@ -29,14 +31,16 @@ final class ProxyHandler extends EntryHandler {
     private static final Set<String> OWN = Set.of(METRICS, CONFIG, Diagnosis.PROXY_PATH);
 
     private final Forwarder forwarder;
-    private final boolean readonly;
+    private final WebSocketForwarder webSockets;
+    private final CallRules rules;
     private final ClientSettings clients;
     private final boolean gateway;
 
     ProxyHandler(
             Routes routes,
             Forwarder forwarder,
-            boolean readonly,
+            WebSocketForwarder webSockets,
+            CallRules rules,
             PortUsage usage,
             ClientSettings clients,
             boolean gateway) {
@@ -44,7 +48,8 @@ final class ProxyHandler extends EntryHandler {
         this.clients = clients;
         this.gateway = gateway;
         this.forwarder = forwarder;
-        this.readonly = readonly;
+        this.webSockets = webSockets;
+        this.rules = rules;
     }
 
     /// Responds to a request that cannot be forwarded, in etcd's words.
@@ -69,7 +74,13 @@ final class ProxyHandler extends EntryHandler {
             answer(404, "404 page not found\n", response, callback);
             return null;
         }
-        if (readonly
+        Optional<String> refusal = webSocketMethod(path.decoded(), request).flatMap(rules::refusal);
+        if (refusal.isPresent()) {
+            response.getHeaders().put(HttpHeader.CONNECTION, "close");
+            refuse(501, refusal.get(), response, callback);
+            return null;
+        }
+        if (rules.readonly()
                 && !request.getMethod().equals("GET")
                 && !path.decoded().equals(METRICS)
                 && !(request.getMethod().equals("HEAD") && ProbeRoutes.contains(path.decoded()))
@@ -95,10 +106,20 @@ final class ProxyHandler extends EntryHandler {
         } else if (request.getHeaders().getValuesList(HttpHeader.VIA).stream()
                 .anyMatch(via -> via.endsWith(forwarder.name()))) {
             response.getHeaders().put(HttpHeader.VIA, forwarder.name());
-            refuse(ForwardAttempt.LOOP_STATUS, "this proxy has forwarded the request already", response, callback);
+            refuse(ForwardAttempt.LOOP_STATUS, Forwarder.LOOP, response, callback);
         } else {
-            forwarder.forward(exchange.body(), request, response, callback);
+            webSocketMethod(exchange.path(), request)
+                    .ifPresentOrElse(
+                            method -> webSockets.forward(exchange, method),
+                            () -> forwarder.forward(exchange.body(), request, response, callback));
         }
+    }
+
+    // Any other request loses its Upgrade header on the way.
+    private static Optional<String> webSocketMethod(String path, Request request) {
+        return GatewayPaths.contains(path) && WebSocket.isRequested(request)
+                ? Optional.ofNullable(GatewayPaths.method(path))
+                : Optional.empty();
     }
 
     private static void answer(int status, String text, Response response, Callback callback) {

@@ -8,7 +8,7 @@ import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.muster.api.keys.ClientSettings;
-import io.muster.api.v3.port.GrpcRejection;
+import io.muster.api.v3.port.GrpcListener;
 import io.muster.common.admission.Audience;
 import io.muster.common.admission.Body;
 import io.muster.common.admission.Route;
@@ -22,6 +22,7 @@ import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.wire.Diagnosis;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.keyspace.wire.Exposure;
+import io.muster.member.v3.V3Settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -29,13 +30,12 @@ import java.util.stream.Collectors;
 /// The client port of a proxy, on any number of addresses.
 public final class ProxyPort implements AutoCloseable {
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
-    private static final String NO_GRPC = "this server is a proxy (--proxy), which does not forward gRPC; use the"
-            + " client URLs of the members as endpoints. GET " + ProxyHandler.CONFIG + " lists them";
 
     private final ClusterEndpoints endpoints;
     private final PrometheusMeterRegistry meters;
     private final Forwarder forwarder;
-    private final GrpcRejection grpc;
+    private final MemberDialer dialer;
+    private final GrpcForwarder grpc;
     private final Javalin javalin;
     private final ConditionList conditions;
     private final ProxyProbes probes;
@@ -48,7 +48,7 @@ public final class ProxyPort implements AutoCloseable {
             ClientTls tls,
             ProxySettings settings,
             ClientSettings clients,
-            boolean gateway,
+            V3Settings v3,
             ConditionList conditions,
             PrometheusMeterRegistry meters) {
         this.endpoints = endpoints;
@@ -58,7 +58,11 @@ public final class ProxyPort implements AutoCloseable {
         PortUsage usage = PortUsage.ofProxyPort(clients.limits(), meters);
         Routes routes = new Routes("proxy", Gatekeeper.withoutUsers(Audience.ANYONE, Audience.UPSTREAM_USERS));
         this.probes = probes;
-        this.handler = new ProxyHandler(routes, forwarder, settings.readonly(), usage, clients, gateway);
+        GrpcListener limits = new GrpcListener(v3, usage, meters);
+        this.dialer = new MemberDialer(endpoints, tls, settings.dialTimeout(), limits.connectionBytes);
+        CallRules rules = new CallRules(settings.readonly());
+        var webSockets = new WebSocketForwarder(forwarder, dialer, limits);
+        this.handler = new ProxyHandler(routes, forwarder, webSockets, rules, usage, clients, v3.servesGateway());
         routes.serve(ProxyHandler.METRICS, "GET", Audience.ANYONE, this::showMetrics);
         routes.serve(ProxyHandler.CONFIG, "GET", Audience.ANYONE, context -> showEndpoints(context, settings));
         routes.serve(Diagnosis.PROXY_PATH, "GET", Audience.ANYONE, this::showConditions);
@@ -66,7 +70,7 @@ public final class ProxyPort implements AutoCloseable {
         routes.add(
                 new Route(Route.ANY_METHOD, "/*", Audience.UPSTREAM_USERS, Body.flat(clients.maxRequestBytes())),
                 handler::forward);
-        this.grpc = new GrpcRejection(NO_GRPC, usage);
+        this.grpc = new GrpcForwarder(forwarder, endpoints, dialer, rules, limits, v3, usage);
         this.javalin = Javalin.create(config -> configure(config, sockets, handler, usage));
         new ProcessMeters().bindTo(meters);
     }
@@ -75,7 +79,7 @@ public final class ProxyPort implements AutoCloseable {
     ///
     /// @param sockets already bound; closed together with this port
     /// @param tls for `https` endpoints
-    /// @param gateway whether to forward the v3 JSON gateway
+    /// @param v3 whether to forward gRPC and the JSON gateway, and their limits
     /// @param meters the registry that `/metrics` shows; this port adds its own meters
     public static ProxyPort start(
             List<HttpServerSetup.Listener> sockets,
@@ -84,11 +88,12 @@ public final class ProxyPort implements AutoCloseable {
             ClientTls tls,
             ProxySettings settings,
             ClientSettings clients,
-            boolean gateway,
+            V3Settings v3,
             ConditionList conditions,
             PrometheusMeterRegistry meters) {
-        ProxyPort port = new ProxyPort(sockets, endpoints, probes, tls, settings, clients, gateway, conditions, meters);
+        ProxyPort port = new ProxyPort(sockets, endpoints, probes, tls, settings, clients, v3, conditions, meters);
         port.forwarder.start();
+        port.dialer.start();
         port.javalin.start();
         return port;
     }
@@ -105,8 +110,8 @@ public final class ProxyPort implements AutoCloseable {
     /// Stops accepting clients, ends open requests and releases the ports.
     @Override
     public void close() {
-        javalin.stop();
         grpc.close();
+        javalin.stop();
         probes.close();
         forwarder.close();
         endpoints.close();

@@ -115,11 +115,11 @@ class V3PortTest {
         var meters = new SimpleMeterRegistry();
         var source = new V3Port.Source(V3Settings.DEFAULT, () -> port);
         try (V3Port full = new V3Port(source, new PortUsage(ClientLimits.DEFAULT, meters), meters)) {
-            assertTrue(full.connectionBytes.enter(full.connectionBytes.most()));
+            assertTrue(full.listener.connectionBytes.enter(full.listener.connectionBytes.most()));
             var endPoint = new ByteArrayEndPoint();
             full.connect(endPoint, Runnable::run).onOpen();
             assertFalse(endPoint.isOpen());
-            assertEquals(1, full.connectionBytes.refused());
+            assertEquals(1, full.listener.connectionBytes.refused());
         }
     }
 

@@ -22,6 +22,7 @@ import io.muster.grpc.client.V3Channel.Reply.Status;
 import io.muster.grpc.client.V3Channel.Unreachable;
 import java.io.ByteArrayOutputStream;
 import java.net.ProtocolException;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -47,7 +48,7 @@ final class CallMultiplexer implements FrameSocket.Listener {
     private final FrameSocket socket;
     private final HeaderCodec codec = new HeaderCodec();
     private final ByteArrayOutputStream headerBlock = new ByteArrayOutputStream();
-    private final Map<Integer, OutgoingCall> calls = new HashMap<>();
+    private final Map<Integer, MultiplexedCall> calls = new HashMap<>();
     private @Nullable Frame unfinishedHeaders;
     private boolean established;
     private boolean closed;
@@ -65,15 +66,41 @@ final class CallMultiplexer implements FrameSocket.Listener {
 
     /// Begins to connect.
     void connect(URI endpoint, @Nullable SSLContext tls) {
+        greet(WINDOW);
+        socket.start(endpoint, tls);
+    }
+
+    /// Begins on a connection that the caller has made, see [FrameSocket#adopt].
+    ///
+    /// @param window how many bytes the member may send ahead on one call
+    void adopt(Socket tcp, Socket stream, int window, Runnable onClosed) {
+        greet(window);
+        socket.adopt(tcp, stream, onClosed);
+    }
+
+    private void greet(int window) {
         ByteBuffer settings = ByteBuffer.allocate(12);
-        settings.putShort(ENABLE_PUSH).putInt(0).putShort(INITIAL_WINDOW_SIZE).putInt(WINDOW);
+        settings.putShort(ENABLE_PUSH).putInt(0).putShort(INITIAL_WINDOW_SIZE).putInt(window);
         socket.send(SETTINGS, 0, 0, settings.flip());
         socket.send(WINDOW_UPDATE, 0, CONNECTION_WINDOW - DEFAULT_WINDOW);
-        socket.start(endpoint, tls);
+    }
+
+    /// Takes no more calls, and closes the connection after the last one.
+    synchronized void drain() {
+        refuse(new Unreachable("the connection takes no more calls", true), Integer.MAX_VALUE);
+    }
+
+    /// Waits until the socket has accepted most of what was sent. The member's windows do not cover headers.
+    void awaitRoom() throws InterruptedException {
+        socket.awaitRoom();
     }
 
     synchronized boolean takesCalls() {
         return refusal == null;
+    }
+
+    boolean lacksHttp2() {
+        return socket.lacksHttp2();
     }
 
     synchronized boolean isClosed() {
@@ -91,7 +118,7 @@ final class CallMultiplexer implements FrameSocket.Listener {
     }
 
     /// Sends the headers of a call as soon as the member allows another one, or ends the call.
-    synchronized void begin(OutgoingCall call, ByteBuffer headers, Deadline end) throws InterruptedException {
+    synchronized void begin(MultiplexedCall call, ByteBuffer headers, Deadline end) throws InterruptedException {
         while (refusal == null && (!established || calls.size() >= maxCalls) && !end.hasPassed()) {
             var _ = await(end);
         }
@@ -112,7 +139,8 @@ final class CallMultiplexer implements FrameSocket.Listener {
     }
 
     /// Sends as the windows allow, and ends the call if they do not in time.
-    synchronized void send(OutgoingCall call, ByteBuffer data, boolean last, Deadline end) throws InterruptedException {
+    synchronized void send(MultiplexedCall call, ByteBuffer data, boolean last, Deadline end)
+            throws InterruptedException {
         while (data.hasRemaining() && calls.containsKey(call.stream)) {
             long allowed = Math.min(sendWindow, callWindow + call.extraWindow);
             if (allowed > 0) {
@@ -127,15 +155,23 @@ final class CallMultiplexer implements FrameSocket.Listener {
         }
     }
 
+    /// Ends the requests of a call.
+    synchronized void halfClose(MultiplexedCall call) {
+        if (calls.containsKey(call.stream) && !call.halfClosed) {
+            call.halfClosed = true;
+            socket.send(DATA, END_STREAM, call.stream, ByteBuffer.allocate(0));
+        }
+    }
+
     /// Lets the member send more bytes on a call.
-    synchronized void grant(OutgoingCall call, int bytes) {
+    synchronized void grant(MultiplexedCall call, int bytes) {
         if (bytes > 0 && calls.containsKey(call.stream)) {
             socket.send(WINDOW_UPDATE, call.stream, bytes);
         }
     }
 
     /// Ends a call that the member has not ended.
-    synchronized void cancel(OutgoingCall call, Status status) {
+    synchronized void cancel(MultiplexedCall call, Status status) {
         if (calls.containsKey(call.stream)) {
             socket.send(RST_STREAM, call.stream, CallStatus.CANCEL);
             end(call, status);
@@ -163,7 +199,7 @@ final class CallMultiplexer implements FrameSocket.Listener {
             throw new ProtocolException("unexpected HTTP/2 frame of type " + frame.type());
         }
         ByteBuffer payload = frame.payload();
-        OutgoingCall call = calls.get(frame.stream());
+        MultiplexedCall call = calls.get(frame.stream());
         switch (frame.type()) {
             case DATA -> receiveData(frame, call);
             case HEADERS -> receiveHeaders(frame, frame, content(frame), call);
@@ -172,7 +208,7 @@ final class CallMultiplexer implements FrameSocket.Listener {
             case GOAWAY -> refuse(new Unreachable("the member is closing the connection", false), payload.getInt());
             case RST_STREAM -> {
                 if (call != null) {
-                    end(call, CallStatus.ofReset(payload.getInt()));
+                    end(call, call.afterReset(payload.getInt()));
                 }
             }
             case PING -> {
@@ -211,7 +247,7 @@ final class CallMultiplexer implements FrameSocket.Listener {
     }
 
     // The connection's window is reopened at once, so that a call that nobody reads does not block the others.
-    private void receiveData(Frame frame, @Nullable OutgoingCall call) {
+    private void receiveData(Frame frame, @Nullable MultiplexedCall call) {
         int size = frame.payload().remaining();
         received += size;
         if (received >= CONNECTION_WINDOW / 4) {
@@ -226,7 +262,7 @@ final class CallMultiplexer implements FrameSocket.Listener {
         }
     }
 
-    private void receiveHeaders(Frame first, Frame frame, ByteBuffer part, @Nullable OutgoingCall call)
+    private void receiveHeaders(Frame first, Frame frame, ByteBuffer part, @Nullable MultiplexedCall call)
             throws ProtocolException {
         headerBlock.write(part.array(), part.arrayOffset() + part.position(), part.remaining());
         if (headerBlock.size() > MAX_HEADER_BYTES) {
@@ -245,7 +281,7 @@ final class CallMultiplexer implements FrameSocket.Listener {
     }
 
     // A stream counts against the member's limit until both sides have ended it.
-    private void finish(OutgoingCall call, Status status, boolean endedByMember) {
+    private void finish(MultiplexedCall call, Status status, boolean endedByMember) {
         if (call.halfClosed && endedByMember) {
             end(call, status);
         } else {
@@ -253,7 +289,7 @@ final class CallMultiplexer implements FrameSocket.Listener {
         }
     }
 
-    private void end(OutgoingCall call, Status status) {
+    private void end(MultiplexedCall call, Status status) {
         calls.remove(call.stream);
         call.end(status);
         closeIfDrained();
@@ -261,7 +297,7 @@ final class CallMultiplexer implements FrameSocket.Listener {
 
     private void refuse(Unreachable cause, int lastServed) {
         refusal = refusal == null ? cause : refusal;
-        for (OutgoingCall call : List.copyOf(calls.values())) {
+        for (MultiplexedCall call : List.copyOf(calls.values())) {
             if (call.stream > lastServed) {
                 end(call, unavailable(cause));
             }
@@ -279,7 +315,7 @@ final class CallMultiplexer implements FrameSocket.Listener {
 
     @SuppressWarnings("WaitNotInLoop") // the callers loop
     private boolean await(Deadline end) throws InterruptedException {
-        long left = end.endNanos() - System.nanoTime();
+        long left = end.limited() ? end.endNanos() - System.nanoTime() : Long.MAX_VALUE;
         TimeUnit.NANOSECONDS.timedWait(this, left);
         return left > 0;
     }

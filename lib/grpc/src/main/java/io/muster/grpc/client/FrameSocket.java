@@ -22,6 +22,8 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -56,11 +58,18 @@ final class FrameSocket {
     // They also forbid pings without a call. The first call after a silence must not wait out its timeout for one.
     private static final int IDLE_CHECK_MILLIS = 1000;
 
+    // A proxy has a connection for each client, so these are small.
+    private static final int ADOPTED_BUFFER_BYTES = 4 << 10;
+    private static final int BACKLOG_BYTES = 2 * MAX_PAYLOAD;
+
     private final Listener listener;
     private final EtcdAccess.Limits limits;
     private final BlockingQueue<byte[]> unsent = new LinkedBlockingQueue<>();
+    private final AtomicLong unsentBytes = new AtomicLong();
+    private final Object room = new Object();
     private volatile @Nullable Socket tcp;
     private volatile boolean closed;
+    private volatile boolean otherProtocol;
 
     // Of the reading thread.
     private boolean established;
@@ -80,22 +89,65 @@ final class FrameSocket {
         void lost(Unreachable cause);
     }
 
+    private interface Opening {
+        Socket open() throws IOException;
+    }
+
     FrameSocket(Listener listener, EtcdAccess.Limits limits) {
         this.listener = listener;
         this.limits = limits;
-        unsent.add("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        queue("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     }
 
     /// Connects in the background.
     ///
     /// @param tls null for none
     void start(URI endpoint, @Nullable SSLContext tls) {
-        daemon("grpc client reader", () -> run(endpoint, tls));
+        daemon("grpc client reader", () -> run(() -> dial(endpoint, tls), 4 * MAX_PAYLOAD, FrameSocket::daemon));
+    }
+
+    /// Uses a connection that the caller has made, on virtual threads.
+    ///
+    /// @param stream `tcp` or the TLS on it, with a timeout for the member's first frame
+    void adopt(Socket tcp, Socket stream, Runnable onClosed) {
+        this.tcp = tcp;
+        virtual("grpc relay reader", () -> {
+            try {
+                run(() -> stream, ADOPTED_BUFFER_BYTES, FrameSocket::virtual);
+            } finally {
+                onClosed.run();
+            }
+        });
+    }
+
+    /// Whether the member has responded, but not in HTTP/2.
+    boolean lacksHttp2() {
+        return otherProtocol;
+    }
+
+    /// Waits until few bytes are queued, or the connection is closed.
+    void awaitRoom() throws InterruptedException {
+        synchronized (room) {
+            while (unsentBytes.get() > BACKLOG_BYTES && !closed) {
+                room.wait();
+            }
+        }
+    }
+
+    private void queue(byte[] bytes) {
+        unsentBytes.addAndGet(bytes.length);
+        unsent.add(bytes);
+    }
+
+    private void announceRoom() {
+        synchronized (room) {
+            room.notifyAll();
+        }
     }
 
     /// Queues a frame.
     void send(int type, int flags, int stream, ByteBuffer payload) {
-        unsent.add(ByteBuffer.allocate(HEAD_BYTES + payload.remaining())
+        queue(ByteBuffer.allocate(HEAD_BYTES + payload.remaining())
                 .putInt(payload.remaining() << 8 | type)
                 .put((byte) flags)
                 .putInt(stream)
@@ -112,6 +164,7 @@ final class FrameSocket {
     void close() {
         closed = true;
         unsent.add(END);
+        announceRoom();
         Socket socket = tcp;
         try {
             if (socket != null) {
@@ -122,13 +175,13 @@ final class FrameSocket {
         }
     }
 
-    private void run(URI endpoint, @Nullable SSLContext tls) {
+    private void run(Opening opening, int bufferBytes, BiConsumer<String, Runnable> threads) {
         Unreachable cause = new Unreachable("the connection was closed", true);
         try {
-            Socket socket = dial(endpoint, tls);
-            InputStream in = new BufferedInputStream(socket.getInputStream(), 4 * MAX_PAYLOAD);
-            OutputStream out = new BufferedOutputStream(socket.getOutputStream(), 4 * MAX_PAYLOAD);
-            daemon("grpc client writer", () -> write(out));
+            Socket socket = opening.open();
+            InputStream in = new BufferedInputStream(socket.getInputStream(), bufferBytes);
+            OutputStream out = new BufferedOutputStream(socket.getOutputStream(), bufferBytes);
+            threads.accept("grpc client writer", () -> write(out));
             while (!closed) {
                 listener.receive(readFrame(socket, in));
             }
@@ -174,6 +227,7 @@ final class FrameSocket {
         int type = head.get(3) & 0xff;
         if (!established) {
             if (type != SETTINGS || length > MAX_PAYLOAD) {
+                otherProtocol = true;
                 throw new EOFException();
             }
             established = true;
@@ -223,6 +277,10 @@ final class FrameSocket {
         try {
             for (byte[] bytes = unsent.take(); !closed; bytes = unsent.take()) {
                 out.write(bytes);
+                long left = unsentBytes.addAndGet(-bytes.length);
+                if (left <= BACKLOG_BYTES && left + bytes.length > BACKLOG_BYTES) {
+                    announceRoom();
+                }
                 if (unsent.isEmpty()) {
                     out.flush();
                 }
@@ -260,6 +318,10 @@ final class FrameSocket {
 
     private static int millis(Duration time, int least) {
         return Math.clamp(time.toMillis(), least, Integer.MAX_VALUE);
+    }
+
+    private static void virtual(String name, Runnable work) {
+        Thread.ofVirtual().name(name).start(work);
     }
 
     private static void daemon(String name, Runnable work) {

@@ -14,17 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The messages of one call. Responses wait here for their reader, and the member may send only a window ahead.
-///
-/// The connection calls this class under its own lock, so this class never calls the connection under its lock.
-final class OutgoingCall implements V3Channel.Call {
-    // A flag for compression, which this client does not offer, and the length.
-    private static final int PREFIX_BYTES = 5;
-
-    // Guarded by the connection.
-    int stream;
-    long extraWindow;
-    boolean halfClosed;
-
+final class OutgoingCall extends MultiplexedCall implements V3Channel.Call {
     private final CallMultiplexer connection;
     private final Message responseType;
     private final Duration sendTimeout;
@@ -99,9 +89,7 @@ final class OutgoingCall implements V3Channel.Call {
         var _ = abort(new Reply.Status("CANCELLED", "closed by the client"));
     }
 
-    /// Takes the content of a DATA frame, and returns the number of bytes by which to reopen the window.
-    ///
-    /// @param frameBytes the size of the frame with its padding
+    @Override
     synchronized int receive(ByteBuffer content, int frameBytes) {
         incomplete = incomplete.concat(ByteString.copyFrom(content));
         while (incomplete.size() >= PREFIX_BYTES) {
@@ -122,7 +110,7 @@ final class OutgoingCall implements V3Channel.Call {
         return takeGrant();
     }
 
-    /// Sets the status that follows the queued responses.
+    @Override
     synchronized void end(Reply.Status last) {
         boolean truncated = last.code().equals("OK") && !incomplete.isEmpty();
         status = truncated ? new Reply.Status("INTERNAL", "the last response is incomplete") : last;

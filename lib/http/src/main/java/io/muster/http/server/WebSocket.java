@@ -192,19 +192,32 @@ public final class WebSocket implements AutoCloseable {
 
     /// Sends a text message of this many bytes, which need not be in memory as a whole.
     public void send(long length, Text text) throws IOException {
-        synchronized (sending) {
-            write(head(TEXT, length));
-            text.writeTo(new OutputStream() {
-                @Override
-                public void write(int b) throws IOException {
-                    write(new byte[] {(byte) b}, 0, 1);
-                }
+        sendFrame(FINAL | TEXT, length, text);
+    }
 
-                @Override
-                public void write(byte[] from, int offset, int count) throws IOException {
-                    WebSocket.this.write(ByteBuffer.wrap(from, offset, count));
-                }
-            });
+    /// The same for any frame.
+    ///
+    /// @param first the frame's first byte: whether it ends a message, and its opcode
+    public void sendFrame(int first, long length, Text text) throws IOException {
+        synchronized (sending) {
+            write(head(first, length));
+            try {
+                text.writeTo(new OutputStream() {
+                    @Override
+                    public void write(int b) throws IOException {
+                        write(new byte[] {(byte) b}, 0, 1);
+                    }
+
+                    @Override
+                    public void write(byte[] from, int offset, int count) throws IOException {
+                        WebSocket.this.write(ByteBuffer.wrap(from, offset, count));
+                    }
+                });
+            } catch (IOException e) {
+                // The client would take whatever follows for the rest of this frame.
+                endPoint.close();
+                throw e;
+            }
         }
     }
 
@@ -352,12 +365,13 @@ public final class WebSocket implements AutoCloseable {
 
     private void send(int opcode, byte[] payload) throws IOException {
         synchronized (sending) {
-            write(head(opcode, payload.length), ByteBuffer.wrap(payload));
+            write(head(FINAL | opcode, payload.length), ByteBuffer.wrap(payload));
         }
     }
 
-    private static ByteBuffer head(int opcode, long length) {
-        ByteBuffer head = ByteBuffer.allocate(2 + Long.BYTES).put((byte) (FINAL | opcode));
+    /// The head of a frame without a mask, see [#sendFrame].
+    public static ByteBuffer head(int first, long length) {
+        ByteBuffer head = ByteBuffer.allocate(2 + Long.BYTES).put((byte) first);
         if (length <= CONTROL_BYTES_MAX) {
             head.put((byte) length);
         } else if (length <= 0xffff) {

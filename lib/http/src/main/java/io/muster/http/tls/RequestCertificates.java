@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class RequestCertificates {
     public static final String HEADER = "Client-Cert";
 
+    /// The same in gRPC.
+    public static final String METADATA = "client-cert";
+
     private static final String VERIFIED = Verified.class.getName();
     private static final String FORWARDED = VERIFIED + ".forwarded";
     private static final List<HttpHeader> PROXIED =
@@ -84,9 +87,15 @@ public final class RequestCertificates {
     /// For a proxy: names its client in the headers that it forwards, whatever the client has claimed.
     public static void passOn(Request request, HttpFields.Mutable headers) {
         headers.remove(HEADER);
-        of(request)
-                .ifPresent(certificate ->
-                        headers.put(HEADER, ":" + Base64.getEncoder().encodeToString(Pem.der(certificate)) + ":"));
+        toPassOn(endPoint(request)).ifPresent(value -> headers.put(HEADER, value));
+    }
+
+    /// For a proxy: the value of [#HEADER] for the client of a connection. Another proxy has no identity to
+    /// pass on.
+    public static Optional<String> toPassOn(EndPoint endPoint) {
+        return Optional.ofNullable(verified(endPoint))
+                .filter(verified -> !(verified.client() instanceof CertifiedClient.Proxy))
+                .map(verified -> ":" + Base64.getEncoder().encodeToString(Pem.der(verified.certificate())) + ":");
     }
 
     /// For a member: applies [#verifyForwarded] to a request.

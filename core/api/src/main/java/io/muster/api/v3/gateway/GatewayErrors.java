@@ -34,7 +34,7 @@ public final class GatewayErrors {
     }
 
     /// The body for a unary call, and for a stream that could not be opened.
-    static String ofCall(V3Error error) {
+    public static String ofCall(V3Error error) {
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("error", error.text())
@@ -44,7 +44,7 @@ public final class GatewayErrors {
     }
 
     /// The last object of a stream.
-    static String ofStream(V3Error error) {
+    public static String ofStream(V3Error error) {
         int status = status(error);
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.putObject("error")
@@ -56,7 +56,7 @@ public final class GatewayErrors {
     }
 
     /// The error for what the admission path has rejected.
-    static V3Error of(Rejection rejection, String text) {
+    public static V3Error of(Rejection rejection, String text) {
         V3Error.Code code =
                 switch (rejection) {
                     case TOO_LARGE -> V3Error.Code.RESOURCE_EXHAUSTED;

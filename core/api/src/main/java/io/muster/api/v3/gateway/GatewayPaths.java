@@ -67,6 +67,9 @@ public final class GatewayPaths {
 
     private static final Set<String> READS = Set.of(
             "etcdserverpb.KV/Range",
+            "etcdserverpb.KV/RangeStream",
+            "grpc.health.v1.Health/Check",
+            "grpc.health.v1.Health/Watch",
             "etcdserverpb.Watch/Watch",
             "etcdserverpb.Lease/LeaseTimeToLive",
             "etcdserverpb.Lease/LeaseLeases",
@@ -89,11 +92,16 @@ public final class GatewayPaths {
     /// Whether a path is one that a client needs for reading, and that changes no data.
     public static boolean isRead(String path) {
         String method = method(path);
-        return method != null && READS.contains(method);
+        return method != null && isReadMethod(method);
+    }
+
+    /// The same for a gRPC method, which need not have a path.
+    public static boolean isReadMethod(String method) {
+        return READS.contains(method);
     }
 
     /// The gRPC method of a decoded path.
-    static @Nullable String method(String path) {
+    public static @Nullable String method(String path) {
         return METHODS.get(path);
     }
 

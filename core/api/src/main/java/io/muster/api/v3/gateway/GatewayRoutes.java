@@ -21,7 +21,7 @@ public final class GatewayRoutes implements RouteHandler {
     }
 
     public void addTo(Routes routes) {
-        Body body = Body.json(jsonBytes());
+        Body body = Body.json(port.jsonBytes());
         for (String prefix : GatewayPaths.PREFIXES) {
             routes.add(new Route("POST", prefix + "*", Audience.V3_USERS, body), this);
             routes.add(new Route(Route.ANY_METHOD, prefix + "*", Audience.ANYONE, Body.IGNORED), this);
@@ -37,7 +37,7 @@ public final class GatewayRoutes implements RouteHandler {
         } else if (exchange.request().getMethod().equals("POST")) {
             GatewayCall.start(port, method, exchange);
         } else if (WebSocket.isRequested(exchange.request())) {
-            WebSocketCall.start(port, method, exchange, jsonBytes());
+            WebSocketCall.start(port, method, exchange, port.jsonBytes());
         } else {
             Routes.refuseMethod(exchange, "POST");
         }
@@ -46,10 +46,5 @@ public final class GatewayRoutes implements RouteHandler {
     @Override
     public void reject(Rejection rejection, Exchange exchange) {
         GatewayErrors.reject(rejection, exchange);
-    }
-
-    // Base64 and field names make the JSON larger than its message, which is checked after parsing.
-    private int jsonBytes() {
-        return (int) Math.min(1 << 30, 2L * port.messageBytes());
     }
 }

@@ -1,6 +1,7 @@
 package io.muster.api.v3.port;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Reply;
@@ -9,7 +10,7 @@ import io.muster.api.v3.call.V3Responses;
 import io.muster.api.v3.response.Encoding;
 import io.muster.api.v3.response.StreamedResponse;
 import io.muster.common.admission.Audience;
-import io.muster.grpc.ClientPolicy;
+import io.muster.common.os.Reason;
 import io.muster.grpc.Code;
 import io.muster.grpc.Entrance;
 import io.muster.grpc.GrpcCaller;
@@ -20,52 +21,45 @@ import io.muster.grpc.Outgoing;
 import io.muster.grpc.Refusal;
 import io.muster.grpc.Services;
 import io.muster.grpc.Stream;
-import io.muster.http.server.PortUsage;
-import io.muster.member.v3.V3Settings;
+import io.muster.http.tls.RequestCertificates;
+import io.muster.http.tls.RevocationsUnknown;
 import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import java.security.cert.CertificateException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /// Serves the v3 methods by gRPC.
 final class GrpcBinding {
-    /// The largest metadata of a call: room for any token.
-    static final int HEADER_BYTES = 64 << 10;
-
     private static final Entrance.Entry ADMITTED = new Entrance.Entry.Admitted(_ -> {});
 
     private GrpcBinding() {}
 
     /// A server that starts with its first connection.
     static GrpcPort port(V3Port port) {
-        V3Settings.Keepalive keepalive = port.settings().keepalive();
-        GrpcPort.Limits limits = new GrpcPort.Limits(
-                HEADER_BYTES,
-                port.messageBytes(),
-                port.settings().maxConcurrentStreams(),
-                port.callBytes,
-                port.usage.waitingBytes,
-                port.usage.v3Requests,
-                port.usage.responseBytes,
-                port.usage.patience(),
-                port.usage::clientWasTooSlow,
-                new ClientPolicy(keepalive.minTime(), keepalive.interval(), keepalive.timeout(), false));
-        return new GrpcPort(() -> services(port.calls()), limits, entrance(port.usage));
+        return port.listener.server(() -> services(port.calls()), (caller, _, _) -> enter(caller));
     }
 
-    /// Rejects the calls on connections beyond `--max-connections`.
-    static Entrance entrance(PortUsage usage) {
-        return (caller, _, _) -> usage.refusal(caller.connection())
-                .<Entrance.Entry>map(text -> new Entrance.Entry.Rejected(new Refusal(Code.UNAVAILABLE, text), true))
-                .orElse(ADMITTED);
+    private static Entrance.Entry enter(GrpcCaller caller) {
+        try {
+            var _ = RequestCertificates.verifyForwarded(
+                    caller.connection().getEndPoint(), caller.header().apply(RequestCertificates.METADATA));
+            return ADMITTED;
+        } catch (CertificateException e) {
+            Code code = e instanceof RevocationsUnknown ? Code.UNAVAILABLE : Code.PERMISSION_DENIED;
+            return new Entrance.Entry.Rejected(new Refusal(code, Reason.of(e)), true);
+        }
     }
 
     private static Services services(PortCalls calls) {
         Services services = new Services("unknown method");
         calls.methods().forEach(method -> offer(method, calls, services));
-        return services;
+        return services.single(
+                new Method<>(GrpcListener.CHECK_CLIENT, Empty.getDefaultInstance(), Empty.getDefaultInstance()),
+                Audience.ANYONE,
+                (request, _) -> CompletableFuture.completedFuture(GrpcReply.of(request)));
     }
 
     private static <Q extends Message, A extends Message> void offer(

@@ -64,9 +64,12 @@ public final class PortCalls {
 
     /// Whether a call may stay open for any time.
     public static boolean mayWait(V3Method<?, ?> method) {
-        return method instanceof V3Method.Streaming
-                || method.name().equals("v3lockpb.Lock/Lock")
-                || method.name().equals("v3electionpb.Election/Campaign");
+        return method instanceof V3Method.Streaming || waitsForOthers(method.name());
+    }
+
+    /// Whether a unary method waits for other clients.
+    public static boolean waitsForOthers(String name) {
+        return name.equals("v3lockpb.Lock/Lock") || name.equals("v3electionpb.Election/Campaign");
     }
 
     public @Nullable V3Method<?, ?> method(String name) {

@@ -2,14 +2,18 @@ package io.muster.api.v3.port;
 
 import io.muster.api.v3.call.V3Client;
 import io.muster.common.admission.Allowance;
+import io.muster.common.tls.SubjectNames;
 import io.muster.grpc.V2Report;
+import io.muster.http.tls.RequestCertificates;
 import io.muster.http.tls.ServerTls;
 import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.V3Error;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.eclipse.jetty.io.EndPoint;
@@ -44,10 +48,7 @@ public final class RemoteClient implements V3Client, ResponseMemory {
         this.viaGateway = viaGateway;
         String given = metadata.apply("token");
         this.token = given != null ? given : metadata.apply("authorization");
-        // A proxy shows its own certificate for every client.
-        this.certificateName = ServerTls.commonName(endPoint)
-                .filter(_ -> PROXIED.stream().allMatch(name -> metadata.apply(name) == null))
-                .orElse(null);
+        this.certificateName = certificateName(endPoint, viaGateway, metadata).orElse(null);
         this.apiVersion = metadata.apply("client-api-version");
         this.requiresLeader = "true".equals(metadata.apply("hasleader"));
         this.wantsV2Report = "true".equals(metadata.apply(V2Report.METADATA));
@@ -56,6 +57,29 @@ public final class RemoteClient implements V3Client, ResponseMemory {
                 : InetAddress.getLoopbackAddress();
         this.memory = memory;
         this.ended = ended;
+    }
+
+    // A proxy shows its own certificate for every client. So does one in front of a proxy that forwards certificates.
+    private static Optional<String> certificateName(
+            EndPoint endPoint, boolean viaGateway, Function<String, @Nullable String> metadata) {
+        List<String> proxied =
+                PROXIED.stream().filter(name -> metadata.apply(name) != null).toList();
+        if (proxied.isEmpty()) {
+            return ServerTls.commonName(endPoint);
+        }
+        // On the gateway, the client chooses all metadata.
+        if (viaGateway
+                || !proxied.equals(List.of("via"))
+                || String.valueOf(metadata.apply("via")).contains(",")) {
+            return Optional.empty();
+        }
+        try {
+            return RequestCertificates.verifyForwarded(endPoint, metadata.apply(RequestCertificates.METADATA))
+                    .flatMap(forwarded -> SubjectNames.commonName(forwarded.getSubjectX500Principal()));
+        } catch (CertificateException _) {
+            // It has been revoked since the call was admitted, which closes the connection.
+            return Optional.empty();
+        }
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.muster.common.os.HeapShare;
 import io.muster.grpc.GrpcPort;
 import io.muster.host.loop.Scheduler;
 import io.muster.http.server.Http2Service;
-import io.muster.http.server.Limit;
 import io.muster.http.server.PortUsage;
 import io.muster.member.v3.V3Settings;
 import java.util.concurrent.CompletableFuture;
@@ -20,19 +19,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.eclipse.jetty.io.AbstractConnection;
-import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.jspecify.annotations.Nullable;
 
 /// The v3 side of a member's client port. It loads and starts nothing before its first client, unless
 /// clients are expected.
 public final class V3Port implements Http2Service, AutoCloseable {
-    // As in etcd: up to this much beyond --max-request-bytes, the error is "request is too large".
-    private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
-
-    // The objects of Netty and gRPC for one connection.
-    private static final int CONNECTION_BYTES = 8 << 10;
-
     private final Source source;
     private final MeterRegistry meters;
     private final Object starting = new Object();
@@ -41,8 +33,7 @@ public final class V3Port implements Http2Service, AutoCloseable {
     private volatile @Nullable PortCalls calls;
     private volatile boolean stopping;
     final PortUsage usage;
-    final Limit connectionBytes;
-    final Limit callBytes;
+    final GrpcListener listener;
     private final PartMemory parts;
 
     // Guarded by this.
@@ -64,14 +55,7 @@ public final class V3Port implements Http2Service, AutoCloseable {
         this.source = source;
         this.usage = usage;
         this.meters = meters;
-        this.connectionBytes = PortUsage.share(
-                "grpc-connection-bytes",
-                "gRPC connections",
-                HeapShare.GRPC_CONNECTIONS,
-                usage.memory.lasting(1),
-                meters);
-        this.callBytes =
-                PortUsage.share("grpc-call-bytes", "open v3 calls", HeapShare.V3_CALLS, usage.memory.calls(), meters);
+        this.listener = new GrpcListener(source.settings(), usage, meters);
         this.parts = new PartMemory(
                 PortUsage.share(
                         "large-response-bytes",
@@ -88,12 +72,17 @@ public final class V3Port implements Http2Service, AutoCloseable {
 
     /// The largest message that reaches the API.
     public int messageBytes() {
-        return (int) Math.min(Integer.MAX_VALUE, (long) settings().maxRequestBytes() + MESSAGE_OVERHEAD_BYTES);
+        return listener.messageBytes();
+    }
+
+    /// See [GrpcListener#jsonBytes].
+    public int jsonBytes() {
+        return listener.jsonBytes();
     }
 
     /// The budget for the fixed cost of open calls.
     public Budget callBytes() {
-        return callBytes;
+        return listener.callBytes;
     }
 
     /// An empty allowance for the responses of one call.
@@ -140,17 +129,7 @@ public final class V3Port implements Http2Service, AutoCloseable {
         if (grpc == null) {
             grpc = GrpcBinding.port(this);
         }
-        if (!connectionBytes.enter(CONNECTION_BYTES)) {
-            return new ClosingConnection(endPoint, executor);
-        }
-        AbstractConnection connection = grpc.connect(endPoint, executor, requests);
-        connection.addEventListener(new Connection.Listener() {
-            @Override
-            public void onClosed(Connection closed) {
-                connectionBytes.leave(CONNECTION_BYTES);
-            }
-        });
-        return connection;
+        return listener.connect(grpc, endPoint, executor, requests);
     }
 
     /// A connection that carries only gRPC.
