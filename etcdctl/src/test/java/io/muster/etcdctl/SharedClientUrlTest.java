@@ -11,8 +11,10 @@ import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.TcpRelay;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -52,6 +54,34 @@ class SharedClientUrlTest {
                     assertFalse(result.out().contains(":" + port(last)), result.out());
                 }
             }
+        }
+    }
+
+    @Test
+    void holdersReachEveryMemberThroughTheBalancerAlone(@TempDir Path root) throws Exception {
+        var ring = new SecretRing(List.of(ClusterSecret.generate(new SecureRandom())));
+        try (var cluster = new SecureMembers(root, ring, 3);
+                var balancer = new TcpRelay(
+                        Ports.free(),
+                        cluster.members.stream()
+                                .mapToInt(SharedClientUrlTest::port)
+                                .toArray())) {
+            String shared = "https://127.0.0.1:" + balancer.port();
+            for (Place member : cluster.members) {
+                // Nothing listens at the member's own URL, as for an operator outside its network.
+                cluster.start(member, "--advertise-client-urls=" + shared + ",https://127.0.0.1:" + Ports.free());
+            }
+            Eventually.await(
+                    "a rotation",
+                    Duration.ofMinutes(2),
+                    () -> cluster.run("secret rotate"),
+                    result -> result.exitCode() == 0);
+            for (Place member : cluster.members) {
+                assertEquals(Files.readString(cluster.secretFile), Files.readString(member.secretFile()));
+            }
+            Eventually.await(
+                    "three confirmations",
+                    () -> cluster.run("cert revoke app").out().contains("3 of 3 members"));
         }
     }
 

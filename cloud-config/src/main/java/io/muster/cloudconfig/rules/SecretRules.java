@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 record SecretRules(DeclaredMember member, Report.Builder report) {
     private static final String STOPS = ": the member will not start";
     private static final String SIZE = "cluster_size";
+    private static final String HOSTS = "cluster_secret_hosts";
 
     static void checkValues(List<DeclaredMember> sections, Report.Builder report) {
         Set<ClusterSecret> secrets = new HashSet<>();
@@ -52,8 +53,9 @@ record SecretRules(DeclaredMember member, Report.Builder report) {
 
     void check(Value.Section document, Deployment deployment) {
         if (member.lacks(SecretOption.FILE_KEY)) {
-            Stream.of(SIZE, SecretOption.TRANSITION_KEY)
-                    .filter(member::has)
+            Stream.of(SIZE, HOSTS, SecretOption.TRANSITION_KEY)
+                    .filter(option -> member.has(option)
+                            && !member.get(option).orElseThrow().isEmpty())
                     .forEach(option -> warn(
                             member.at(option),
                             option

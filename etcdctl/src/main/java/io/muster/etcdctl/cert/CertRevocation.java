@@ -9,6 +9,7 @@ import io.muster.etcdctl.v3.HolderClient;
 import io.muster.etcdctl.v3.Host;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.etcdctl.v3.V3Options;
+import io.muster.keyspace.membership.ClientUrls;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.cluster.CertificateProtocol;
 import io.muster.member.cluster.CertificateProtocol.CertificateName;
@@ -51,14 +52,15 @@ record CertRevocation(Host host, V3Options options, CertificateName client, Enfo
     }
 
     private Confirmation confirm(MemberInfo member) throws CommandFailure {
-        List<String> urls = member.clientUrls().stream()
+        var listed = new ClientUrls(committed.members());
+        List<String> urls = listed.ownFirst(member).stream()
                 .filter(url -> url.startsWith("https://"))
                 .toList();
         List<String> errors = new ArrayList<>();
         Confirmation result = Confirmation.UNREACHABLE;
         for (String url : urls) {
             try {
-                Enforced enforced = CertVerbs.post(options, url, CertificateProtocol.ENFORCE, client, Enforced.class);
+                Enforced enforced = enforce(member, url, listed.attempts(url));
                 if (enforced.memberId() != member.id()) {
                     errors.add(url + ": another member responds");
                 } else if (enforced.generation() >= committed.generation()) {
@@ -69,12 +71,27 @@ record CertRevocation(Host host, V3Options options, CertificateName client, Enfo
             } catch (IOException e) {
                 errors.add(url + ": " + Reason.of(e));
                 // A member that TLS keeps from this command runs, and may still serve others.
-                result = e instanceof MemberUnreachable && TlsRefusal.of(e).isEmpty() ? result : Confirmation.FAILED;
+                boolean runs =
+                        !(e instanceof MemberUnreachable) || TlsRefusal.of(e).isPresent();
+                // A failure at a load balancer says nothing about a member that has a URL of its own.
+                if (runs && listed.mostSpecific(member).contains(url)) {
+                    result = Confirmation.FAILED;
+                }
             }
         }
         host.printError("Warning: member " + member.hexId() + " (" + member.name() + ") has not confirmed: "
                 + (urls.isEmpty() ? "it advertises no https client URL" : String.join("; ", errors))
                 + ". If it is running, it serves " + client.name() + " until it reaches the leader.");
         return result;
+    }
+
+    // A balancer chooses a member for each connection.
+    private Enforced enforce(MemberInfo member, String url, int attempts) throws IOException, CommandFailure {
+        for (int attempt = 1; ; attempt++) {
+            Enforced enforced = CertVerbs.post(options, url, CertificateProtocol.ENFORCE, client, Enforced.class);
+            if (enforced.memberId() == member.id() || attempt >= attempts) {
+                return enforced;
+            }
+        }
     }
 }

@@ -39,6 +39,7 @@ public final class RotatingCluster {
 
     private final HolderClient client;
     private List<Surveyed> members = List.of();
+    private ClientUrls urls = new ClientUrls(List.of());
 
     public record Surveyed(MemberInfo info, RotationReport report) {
         public Rotation state() {
@@ -70,10 +71,11 @@ public final class RotatingCluster {
         Roster roster = read(client.post(RotationProtocol.MEMBERS, json(new RotationQuery(0))), Roster.class);
         List<Surveyed> found = new ArrayList<>();
         List<Unreached> failed = new ArrayList<>();
-        var urls = new ClientUrls(roster.members());
+        urls = new ClientUrls(roster.members());
         for (MemberInfo member : roster.members()) {
             try {
-                found.add(report(member, urls));
+                var query = new RotationQuery(member.id());
+                found.add(new Surveyed(member, ask(member, RotationProtocol.REPORT, query, RotationReport.class)));
             } catch (CommandFailure e) {
                 failed.add(new Unreached(member, e.lines()));
             }
@@ -187,26 +189,6 @@ public final class RotatingCluster {
         return Invocation.failure(ExitCode.BAD_ARGUMENTS, message);
     }
 
-    // A step names no member, so the result keeps only the URL at which this one has responded.
-    private Surveyed report(MemberInfo member, ClientUrls urls) throws CommandFailure {
-        var query = new RotationQuery(member.id());
-        CommandFailure first = null;
-        for (String url : urls.ownFirst(member)) {
-            var there = new MemberInfo(member.id(), member.name(), member.peerUrls(), List.of(url), member.learner());
-            try {
-                if (url.startsWith("https://")) {
-                    return new Surveyed(there, ask(there, RotationProtocol.REPORT, query, RotationReport.class));
-                }
-            } catch (CommandFailure e) {
-                first = first == null ? e : first;
-            }
-        }
-        throw first != null
-                ? first
-                : failure("member " + member.hexId()
-                        + " advertises no https client URL; start it with the cluster secret, or remove it");
-    }
-
     private boolean isNew(MemberInfo member) {
         return !members.isEmpty()
                 && members.stream().noneMatch(each -> each.info().id() == member.id());
@@ -245,7 +227,7 @@ public final class RotatingCluster {
 
     private <R extends Record> R ask(MemberInfo member, String path, Record message, Class<R> type)
             throws CommandFailure {
-        return read(client.post(member, path, json(message)), type);
+        return read(client.post(member, urls, path, json(message)), type);
     }
 
     private static byte[] json(Record message) {

@@ -12,19 +12,29 @@ import io.muster.common.os.Reason;
 import io.muster.common.secret.SecretFile;
 import io.muster.grpc.v3.MemberListRequest;
 import io.muster.grpc.v3.MemberListResponse;
+import io.muster.keyspace.membership.ClientUrls;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.Diagnosis;
 import io.muster.keyspace.wire.MalformedBytesException;
 import io.muster.keyspace.wire.MembersJson;
 import io.muster.keyspace.wire.MessageJson;
+import io.muster.member.cluster.RotationProtocol;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.ToIntFunction;
 
 /// The connection of a command that holds the cluster secret. It uses only TLS, and follows no redirect with a body.
 public final class HolderClient {
     private final V3Options options;
+    // By member ID. Release 0.3.0 checks the ID only in reports, so its steps go where it last reported.
+    private final Map<Long, String> reachedAt = new HashMap<>();
+
+    private record Reply(String url, HttpResponse response) {}
 
     private HolderClient(V3Options options) {
         this.options = options;
@@ -68,24 +78,42 @@ public final class HolderClient {
 
     /// Posts JSON to any member, and returns the body of a response with status 200. The request may be repeated.
     public byte[] post(String path, byte[] json) throws CommandFailure {
-        return post(memberUrls(), path, json);
+        return post(memberUrls(), _ -> 1, path, json).response().body();
     }
 
-    /// The same for one member, which must have an https client URL.
-    public byte[] post(MemberInfo member, String path, byte[] json) throws CommandFailure {
-        return post(secure(member.clientUrls()), path, json);
+    /// The same for one member, at each of its https client URLs until it responds.
+    ///
+    /// @param path a route of [RotationProtocol], which other members refuse
+    public byte[] post(MemberInfo member, ClientUrls urls, String path, byte[] json) throws CommandFailure {
+        List<String> secure = secure(urls.ownFirst(member)).stream()
+                .sorted(Comparator.comparing(url -> !url.equals(reachedAt.get(member.id()))))
+                .toList();
+        if (secure.isEmpty()) {
+            throw failure("member " + member.hexId()
+                    + " advertises no https client URL; start it with the cluster secret, or remove it");
+        }
+        Reply reply = post(secure, urls::attempts, path + "?" + RotationProtocol.MEMBER + "=" + member.hexId(), json);
+        reachedAt.put(member.id(), reply.url());
+        return reply.response().body();
     }
 
-    private byte[] post(List<String> urls, String path, byte[] json) throws CommandFailure {
+    private Reply post(List<String> urls, ToIntFunction<String> attempts, String path, byte[] json)
+            throws CommandFailure {
         List<String> errors = new ArrayList<>();
+        HttpRequest request = HttpRequest.json("POST", path, json);
         for (String url : urls) {
             try {
-                HttpResponse response = ask(url, HttpRequest.json("POST", path, json));
+                HttpResponse response = ask(url, request);
+                // A balancer chooses a member for each connection.
+                for (int left = attempts.applyAsInt(url) - 1; left > 0 && isMisdirected(response); left--) {
+                    response = ask(url, request);
+                }
                 if (response.status() == 200) {
-                    return response.body();
+                    return new Reply(url, response);
                 }
                 errors.add(url + ": " + MessageJson.read(response.body()).orElse("HTTP status " + response.status()));
-                if (response.status() < 500 && response.status() != 421) {
+                // Only a conflict is a member's decision. Other refusals may come from a proxy behind a balancer.
+                if (response.status() == 409 && !isMisdirected(response)) {
                     break;
                 }
             } catch (IOException e) {
@@ -93,6 +121,12 @@ public final class HolderClient {
             }
         }
         throw failure(String.join("; ", errors));
+    }
+
+    private static boolean isMisdirected(HttpResponse response) {
+        return response.status() == 421
+                || (response.status() == 409
+                        && MessageJson.read(response.body()).orElse("").startsWith(RotationProtocol.MISDIRECTED));
     }
 
     // A proxy does not forward the routes for holders, so the members behind it take its place.

@@ -9,6 +9,7 @@ import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.condition.JobStatus;
+import io.muster.keyspace.membership.ClientUrls;
 import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.proxy.MemberPoller.PolledMember;
@@ -21,7 +22,11 @@ import io.muster.member.cluster.RotationProtocol.RotationReport;
 import io.muster.member.cluster.RotationProtocol.RotationStep;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +41,8 @@ final class RotationCatchUp implements AutoCloseable {
     private final RotationFile file;
     private final JobStatus status;
     private final PollThread thread;
+
+    private record Target(long id, String url) {}
 
     RotationCatchUp(ServerConfig config, SecretConfig secret, Member member) {
         this.member = member;
@@ -72,36 +79,51 @@ final class RotationCatchUp implements AutoCloseable {
 
     // Asks all, because another member may have just joined too. Returns false if it must be repeated.
     private boolean askOthers(ClientTls holder) throws InterruptedException {
-        List<String> urls = member.members().stream()
-                .filter(other -> other.id() != member.id())
-                .flatMap(other -> other.clientUrls().stream())
-                .filter(url -> url.startsWith("https://"))
-                .toList();
-        if (urls.isEmpty() || file.state().fingerprints().size() > 1) {
+        List<Target> targets = targets();
+        if (targets.isEmpty() || file.state().fingerprints().size() > 1) {
             return true;
         }
-        boolean answered = false;
+        Set<Long> reported = new HashSet<>();
         try (WebClient http = BootstrapHttp.toPeers(holder)) {
-            for (String url : urls) {
+            for (Target target : targets) {
+                if (reported.contains(target.id())) {
+                    continue;
+                }
+                String url = target.url();
                 var other = new PolledMember(http, url);
                 try {
-                    Rotation theirs = other.ask(RotationProtocol.REPORT, new RotationQuery(0), RotationReport.class)
+                    Rotation theirs = other.ask(
+                                    RotationProtocol.REPORT, new RotationQuery(target.id()), RotationReport.class)
                             .state();
                     if (theirs.underWay() && file.state().allows(theirs.at(Rotation.Stage.ADDED))) {
                         return fetch(theirs.at(Rotation.Stage.ADDED), other);
                     }
-                    answered = true;
+                    reported.add(target.id());
                 } catch (IOException | RuntimeException e) {
                     LOG.debug("cannot ask {} about a rotation: {}", url, Reason.of(e));
                 }
             }
         }
-        if (!answered) {
+        if (reported.isEmpty()) {
             status.failed(
                     "cannot ask the other members whether the cluster secret is being rotated",
-                    "check that this member reaches their client URLs " + urls);
+                    "check that this member reaches their client URLs "
+                            + targets.stream().map(Target::url).distinct().toList());
         }
-        return answered;
+        return !reported.isEmpty();
+    }
+
+    // A load balancer may lead to any member, including this one, so its URL comes last and may be repeated.
+    private List<Target> targets() {
+        var urls = new ClientUrls(member.members());
+        return urls.members().stream()
+                .filter(other -> other.id() != member.id())
+                .flatMap(other -> urls.ownFirst(other).stream()
+                        .filter(url -> url.startsWith("https://"))
+                        .flatMap(url ->
+                                Collections.nCopies(urls.attempts(other, url), new Target(other.id(), url)).stream()))
+                .sorted(Comparator.comparing(target -> urls.isShared(target.url())))
+                .toList();
     }
 
     private boolean fetch(Rotation first, PolledMember source) throws InterruptedException {

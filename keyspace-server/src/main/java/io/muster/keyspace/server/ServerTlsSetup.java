@@ -236,7 +236,7 @@ record ServerTlsSetup(
             return SecretTls.ofPort(
                     config.tls().secret().get().settings(),
                     peer ? DerivedCa.Port.PEER : DerivedCa.Port.CLIENT,
-                    CertifiedHosts.of(config));
+                    CertifiedHosts.of(config)::current);
         }
         TlsFiles given = Objects.requireNonNullElse(settings.files(), NO_FILES);
         if (!settings.selfSigned()) {

@@ -10,6 +10,7 @@ import io.muster.common.os.DurableFile;
 import io.muster.common.secret.CertifiedClient;
 import io.muster.common.secret.DerivedCa;
 import io.muster.common.secret.RenewalProof;
+import io.muster.common.secret.Rotation;
 import io.muster.common.secret.SecretRing;
 import io.muster.common.tls.CertificateTemplate;
 import io.muster.common.tls.Pem;
@@ -30,6 +31,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -291,6 +293,20 @@ class CertificateRoutesTest {
                         path);
             }
         }
+    }
+
+    @Test
+    void stepOfARotationForAnotherMemberChangesNothing() throws Exception {
+        secure.startCluster(member);
+        SecretRing next = SecureServers.newRing();
+        var step = new RotationProtocol.RotationStep(
+                new Rotation(Rotation.Stage.ADDED, secure.ring.toString(), next.toString()),
+                next.reveal().strip());
+
+        var response = secure.servers.send(post(member, RotationProtocol.PUSH + "?member=1", step));
+
+        assertEquals(421, response.statusCode(), response.body());
+        assertEquals(secure.ring.reveal(), Files.readString(secure.secretFile(member)));
     }
 
     private void revoke(String name) throws Exception {

@@ -65,6 +65,7 @@ class HelmChartTest {
                 "https://db-muster-2.db-muster-members.store.svc.cluster.local:2380",
                 config.pod().orElseThrow().peerUrlOf(2));
         assertTrue(CertifiedHosts.of(config)
+                .current()
                 .containsAll(List.of("db-muster", "db-muster.store.svc", "db-muster.store.svc.cluster.local")));
         assertTrue(template.at("/spec/securityContext/runAsNonRoot").asBoolean());
         assertTrue(template.at("/spec/containers/0/securityContext/readOnlyRootFilesystem")

@@ -3,6 +3,7 @@ package io.muster.keyspace.server;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.common.secret.CertifiedClient;
 import io.muster.common.secret.DerivedCa;
@@ -20,6 +21,7 @@ import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -99,6 +101,31 @@ class SecretPortsTest {
         }
         assertEquals(200, status(user, "GET", metrics + "/health"));
         assertEquals(404, status(user, "GET", metrics + "/v2/keys/ready"));
+    }
+
+    @Test
+    void membersAndProxiesAreValidForFurtherHosts() throws Exception {
+        String hosts = "--cluster-secret-hosts=*.example.com,192.0.2.100";
+        secure.start(member, SecureServers.initialCluster(member), hosts);
+        secure.servers.startProxy(
+                proxy, secure.flags(proxy, "--proxy=on", SecureServers.initialCluster(member), hosts));
+        secure.awaitWrite(proxy);
+
+        for (Place place : List.of(member, proxy)) {
+            for (String host : List.of("etcd.example.com", "192.0.2.100")) {
+                try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), place.client());
+                        Socket socket = user("app")
+                                .context(_ -> {})
+                                .getSocketFactory()
+                                .createSocket(plain, host, place.client(), true)) {
+                    socket.getOutputStream()
+                            .write(("GET /v2/members HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n")
+                                    .getBytes(StandardCharsets.UTF_8));
+                    String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                    assertTrue(response.startsWith("HTTP/1.1 200") && !response.contains(host), response);
+                }
+            }
+        }
     }
 
     @Test

@@ -22,7 +22,8 @@ public final class TcpRelay implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final ServerSocket listener;
-    private final int target;
+    private final int[] targets;
+    private int turn;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Set<Socket> dead = ConcurrentHashMap.newKeySet();
     private volatile CompletableFuture<Boolean> resumed = CompletableFuture.completedFuture(true);
@@ -35,10 +36,10 @@ public final class TcpRelay implements AutoCloseable {
 
     private record Chopping(long seed, int receiveBytes) {}
 
-    /// Listens on a port, or on any free one for 0.
-    public TcpRelay(int port, int target) throws IOException {
+    /// Listens on a port, or on any free one for 0. Several targets get the connections in turn.
+    public TcpRelay(int port, int... targets) throws IOException {
         this.listener = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
-        this.target = target;
+        this.targets = targets.clone();
         Thread.startVirtualThread(this::accept);
     }
 
@@ -139,7 +140,7 @@ public final class TcpRelay implements AutoCloseable {
         if (chops != null) {
             server.setReceiveBufferSize(chops.receiveBytes());
         }
-        server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), target));
+        server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targets[turn++ % targets.length]));
         Thread.startVirtualThread(
                 () -> forward(client, server, true, chops == null ? null : new Random(~chops.seed())));
         Thread.startVirtualThread(

@@ -80,14 +80,26 @@ final class RotationApi {
 
     private void requireSelf(RotationQuery query) throws Denial {
         if (query.memberId() != 0 && query.memberId() != member.id()) {
-            throw new Denial(
-                    409,
-                    "this URL leads to member " + Long.toHexString(member.id())
-                            + "; each member needs its own --advertise-client-urls");
+            throw misdirected();
         }
     }
 
+    private void requireSelf(Exchange exchange) throws Denial {
+        String meant = Request.extractQueryParameters(exchange.request()).getValue(RotationProtocol.MEMBER);
+        if (meant != null && !meant.equals(Long.toHexString(member.id()))) {
+            throw misdirected();
+        }
+    }
+
+    private Denial misdirected() {
+        return new Denial(
+                421,
+                RotationProtocol.MISDIRECTED + Long.toHexString(member.id())
+                        + "; each member needs its own --advertise-client-urls");
+    }
+
     private Rotation push(RotationStep step, Exchange exchange) throws Denial {
+        requireSelf(exchange);
         try {
             file.advance(step.target(), step.added());
         } catch (IOException e) {
@@ -98,6 +110,7 @@ final class RotationApi {
     }
 
     private RotationStep pull(Rotation wanted, Exchange exchange) throws Denial {
+        requireSelf(exchange);
         ClusterSecret secret = file.newSecret()
                 .filter(added -> file.file().current().find(wanted.to()).equals(Optional.of(added)))
                 .orElseThrow(() -> new Denial(

@@ -42,7 +42,12 @@ public record ClientUrls(List<MemberInfo> members) {
 
     /// How many connections to a URL to try while other members respond there.
     public int attempts(MemberInfo member, String url) {
-        return isShared(url) && mostSpecific(member).contains(url) ? ATTEMPTS_PER_MEMBER * advertisers(url) : 1;
+        return mostSpecific(member).contains(url) ? attempts(url) : 1;
+    }
+
+    /// The same for a command that must reach the member even if only a load balancer leads there.
+    public int attempts(String url) {
+        return isShared(url) ? ATTEMPTS_PER_MEMBER * advertisers(url) : 1;
     }
 
     /// Why the response of another member does not count.

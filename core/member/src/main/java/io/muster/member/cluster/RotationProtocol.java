@@ -20,6 +20,11 @@ public final class RotationProtocol {
     /// Takes a [ProxyReport], and returns the member's [Rotation].
     public static final String POLL = "/muster/secret/poll";
 
+    /// The query parameter of [#PUSH] and [#PULL] with the ID, in hex, of the member that is meant. 0.3.0 ignores it.
+    public static final String MEMBER = "member";
+    /// How the refusal of a request for another member begins. Its status is 421, or 409 from 0.3.0.
+    public static final String MISDIRECTED = "this URL leads to member ";
+
     private RotationProtocol() {}
 
     /// A request that changes nothing.

@@ -107,7 +107,7 @@ final class ClusterChecks {
                     "client-url",
                     "several members advertise the client URL " + String.join(", ", shared)
                             + ", so a tool that checks each member there can miss one that is down",
-                    "give each member only its own --advertise-client-urls. To keep a load balancer's name in the certificates, keep a URL of its own beside it, and monitor that");
+                    "give each member only its own --advertise-client-urls. With a cluster secret, put a load balancer's name in --cluster-secret-hosts instead");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.muster.member.doctor;
 
+import io.muster.keyspace.membership.ClientUrls;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.cluster.FirstStartProtocol;
 import io.muster.member.doctor.Examination.Observed;
@@ -257,10 +258,11 @@ final class MemberChecks {
     }
 
     private String withData() {
+        var urls = new ClientUrls(cluster.members().stream().map(Observed::info).toList());
         return cluster.members().stream()
                 .filter(each ->
                         each.vitals().filter(vitals -> !vitals.lacksLog()).isPresent())
-                .flatMap(each -> each.info().clientUrls().stream().limit(1))
+                .flatMap(each -> urls.ownFirst(each.info()).stream().limit(1))
                 .collect(Collectors.joining(","));
     }
 

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.config;
 
 import io.muster.api.keys.ClientSettings;
+import io.muster.common.etcd.HostList;
 import io.muster.http.server.AllowedHosts;
 import io.muster.http.server.ClientLimits;
 import io.muster.http.server.ServerUrl;
@@ -74,11 +75,15 @@ record ClientFlags(FlagValues values, ServerAddresses addresses, Consumer<String
         boolean isGiven = values.isPresent("host-whitelist");
         boolean isOpen =
                 isGiven ? listed.isEmpty() : !addresses.listenClients().stream().allMatch(ServerUrl::isLoopback);
+        // They matter only on the plain URLs of --cluster-secret-transition.
+        Stream<String> certified =
+                HostList.parse(values.text(SecretConfig.HOSTS)).stream().filter(HostList::isDnsName);
         return isOpen
                 ? AllowedHosts.ANY
                 : AllowedHosts.named(
                         Stream.concat(
-                                        Stream.of(listed.split(",", -1)).map(String::strip),
+                                        Stream.concat(
+                                                Stream.of(listed.split(",", -1)).map(String::strip), certified),
                                         Stream.of(addresses.listenClients(), addresses.advertiseClients())
                                                 .flatMap(List::stream)
                                                 .map(ServerUrl::host))

@@ -43,6 +43,7 @@ record ConfigKeys(FlagTable table) {
     private static final Set<String> LISTS = Set.of(
             "cors",
             "host-whitelist",
+            "cluster-secret-hosts",
             "initial-cluster",
             "discovery-endpoints",
             "cipher-suites",

@@ -116,6 +116,7 @@ class EtcdVersionsTest {
             case Kind.Choice choice -> choice.words().getLast();
             case Kind.Urls _ -> "http://h:1";
             case Kind.Address _ -> "h:1";
+            case Kind.Hosts _ -> "h";
             case Kind.FeatureGates _ -> "AllAlpha=true, LeaseCheckpoint=false";
             default -> "7";
         };

@@ -45,11 +45,56 @@ class SecretConfigTest {
     }
 
     @Test
+    void furtherHostsAreNormalizedAndNotAdvertised() throws StartFailure {
+        ServerConfig config = ServerConfig.parse(
+                List.of(FILE, "--host-whitelist=other"),
+                Map.of("ETCD_CLUSTER_SECRET_HOSTS", "LB.example.com., *.etcd.test,10.0.0.100,[2001:db8::1],etcd_1"));
+
+        assertEquals(
+                List.of("lb.example.com", "*.etcd.test", "10.0.0.100", "2001:db8::1", "etcd_1"),
+                config.tls().secret().orElseThrow().hosts());
+        assertEquals(List.of("https://localhost:2379", "https://localhost:4001"), config.clientUrls());
+        assertTrue(config.clients().hosts().names().contains("lb.example.com"));
+    }
+
+    @Test
+    void furtherHostsMustBeValidAndTakeEffect() {
+        String flag = "--cluster-secret-hosts=";
+        for (String bad : List.of(
+                "https://lb",
+                "lb:2379",
+                "[::1]:2379",
+                "10.0.0.0/24",
+                "10.0.0.256",
+                "010.0.0.1",
+                "10.1",
+                "0.0.0.0",
+                "::",
+                "fe80::1%eth0",
+                "*",
+                "a.*.com",
+                "a*.com",
+                "a b",
+                "a..b",
+                "-a",
+                "büro",
+                "",
+                "a".repeat(64))) {
+            assertTrue(refusal(Map.of(), FILE, flag + "good," + bad).contains("'" + bad + "' is "), bad);
+        }
+        assertTrue(refusal(Map.of(), FILE, flag + "a,".repeat(100) + "a").contains("at most 100"));
+        assertTrue(refusal(Map.of(), flag + "lb").contains("needs --cluster-secret-file"));
+        assertTrue(refusal(Map.of(), FILE, flag + "lb", "--cluster-secret-transition")
+                .contains("add an https URL"));
+    }
+
+    @Test
     void misplacedSecretStopsTheStartAndIsNotRepeated() {
         String secret = ClusterSecret.generate(new SecureRandom()).reveal();
 
         assertFalse(refusal(Map.of("ETCD_CLUSTER_SECRET", secret)).contains(secret));
         assertFalse(refusal(Map.of(), "--cluster-secret", secret).contains(secret));
+        assertFalse(refusal(Map.of(), FILE, "--cluster-secret-hosts", secret).contains(secret));
     }
 
     @Test

@@ -44,6 +44,7 @@ public final class EtcdFlags {
             "client-timeout",
             "client-cert-allowed-cn",
             "cluster-secret-file",
+            "cluster-secret-hosts",
             "cluster-secret-transition",
             "cluster-size",
             "compat",
@@ -204,6 +205,11 @@ public final class EtcdFlags {
                         TEXT,
                         "",
                         "file with the cluster secret, which enables mutual TLS on all ports"),
+                obeyed(
+                        "cluster-secret-hosts",
+                        new Kind.Hosts(),
+                        "",
+                        "with a cluster secret, further DNS names and IP addresses for this server's certificates, such as a load balancer's; they are not advertised"),
                 obeyed(
                         "cluster-secret-transition",
                         SWITCH,

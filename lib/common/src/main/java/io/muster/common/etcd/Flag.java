@@ -76,6 +76,9 @@ public record Flag(String name, Kind kind, String preset, Use use, String about)
         /// `http://host:port`, several separated by commas.
         record Urls() implements Kind {}
 
+        /// A [HostList].
+        record Hosts() implements Kind {}
+
         /// The `host:port` of etcd 0.4.
         ///
         /// @param bare whether the port may be omitted
@@ -156,6 +159,7 @@ public record Flag(String name, Kind kind, String preset, Use use, String about)
             case Kind.Choice choice ->
                 faultUnless(choice.words().contains(value), "use one of " + String.join(", ", choice.words()));
             case Kind.Urls _ -> UrlSyntax.faultInUrls(value);
+            case Kind.Hosts _ -> HostList.fault(value);
             case Kind.Address address -> UrlSyntax.faultInAddress(value, address.bare());
             case Kind.Refused refused ->
                 Optional.of("flag \"-" + name + "\" is no longer supported; " + refused.remedy());

@@ -11,12 +11,13 @@ import io.muster.common.tls.TlsIdentity;
 import io.muster.common.tls.TlsSource;
 import io.muster.common.tls.TrustedCas;
 import io.muster.common.tls.UnusableTls;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -25,33 +26,40 @@ import org.jspecify.annotations.Nullable;
 public final class SecretTls implements TlsSource {
     private final SecretSettings settings;
     private final DerivedCa.Port port;
-    private final BiFunction<SecretRing, Instant, TlsIdentity> issuer;
+    private final Supplier<List<String>> hosts;
+    private final Signer signer;
 
     // Guarded by this.
     private @Nullable Issued issued;
 
-    private record Issued(SecretRing ring, Instant at, TlsIdentity identity) {
+    private interface Signer {
+        X509Certificate sign(DerivedCa ca, PublicKey key, List<String> hosts, Instant from, Instant until);
+    }
+
+    private record Issued(SecretRing ring, List<String> hosts, Instant at, TlsIdentity identity) {
         // A clock that was set back may have been wrong, so others may not accept the certificate yet.
         boolean isDue(Instant now) {
             return now.isBefore(at) || !now.isBefore(at.plus(RENEWAL));
         }
     }
 
-    private SecretTls(
-            SecretSettings settings, DerivedCa.Port port, BiFunction<SecretRing, Instant, TlsIdentity> issuer) {
+    private SecretTls(SecretSettings settings, DerivedCa.Port port, Supplier<List<String>> hosts, Signer signer) {
         this.settings = settings;
         this.port = port;
-        this.issuer = issuer;
+        this.hosts = hosts;
+        this.signer = signer;
     }
 
     /// For a port at these hosts. That of the peer port also connects to other peers.
     public static SecretTls ofPort(SecretSettings settings, DerivedCa.Port port, List<String> hosts) {
+        return ofPort(settings, port, () -> hosts);
+    }
+
+    /// The same for hosts that may change. The next connection then gets a new certificate.
+    public static SecretTls ofPort(SecretSettings settings, DerivedCa.Port port, Supplier<List<String>> hosts) {
         Purpose purpose = port == DerivedCa.Port.PEER ? Purpose.SERVER_AND_CLIENT : Purpose.SERVER;
         return new SecretTls(
-                settings,
-                port,
-                (ring, now) -> ring.issue(
-                        port, (ca, key) -> ca.issue(purpose, hosts, key, now.minus(BACKDATING), now.plus(LIFETIME))));
+                settings, port, hosts, (ca, key, names, from, until) -> ca.issue(purpose, names, key, from, until));
     }
 
     /// For connections to client ports.
@@ -59,17 +67,19 @@ public final class SecretTls implements TlsSource {
         return new SecretTls(
                 settings,
                 DerivedCa.Port.CLIENT,
-                (ring, now) -> ring.issue(
-                        DerivedCa.Port.CLIENT,
-                        (ca, key) -> ca.issue(client, key, now.minus(BACKDATING), now.plus(LIFETIME))));
+                List::of,
+                (ca, key, _, from, until) -> ca.issue(client, key, from, until));
     }
 
     /// The certificate for the next connection.
     public synchronized TlsIdentity identity() throws UnusableTls {
         SecretRing ring = settings.file().load();
         Instant now = settings.clock().instant();
-        if (issued == null || !issued.ring().equals(ring) || issued.isDue(now)) {
-            issued = new Issued(ring, now, issuer.apply(ring, now));
+        List<String> names = hosts.get();
+        if (issued == null || !issued.ring().equals(ring) || !issued.hosts().equals(names) || issued.isDue(now)) {
+            TlsIdentity identity = ring.issue(
+                    port, (ca, key) -> signer.sign(ca, key, names, now.minus(BACKDATING), now.plus(LIFETIME)));
+            issued = new Issued(ring, names, now, identity);
         }
         return issued.identity();
     }

@@ -37,6 +37,10 @@ public record TlsAdvice(String cause, String remedy) {
                 new TlsAdvice(
                         reason,
                         "give both sides the same cluster secret or CA; or check whether a server of another cluster has this address now");
+            case TlsRefusal.WrongName _
+            when hasSecret ->
+                new TlsAdvice(
+                        reason, "correct the URL, or add that host to --cluster-secret-hosts of the server there");
             case TlsRefusal.WrongName _ ->
                 new TlsAdvice(reason, "correct the URL, or give the server there a certificate for that host");
             case TlsRefusal.PlainHttp _ ->

@@ -288,7 +288,7 @@ public final class ServerTls {
         if (files instanceof SecretTls
                 && TlsRefusal.of(failure).orElse(null) instanceof TlsRefusal.OwnCertificateRejected) {
             reason +=
-                    "; the other side has a different cluster secret or CA file, or uses an address that this server does not advertise, or the clocks are more than "
+                    "; the other side has a different cluster secret or CA file, or uses a name that this certificate lacks (see --cluster-secret-hosts), or the clocks are more than "
                             + SelfIssued.BACKDATING.toDays() + " days apart";
         }
         LOG.info("TLS handshake error from {}: {}", event.getEndPoint().getRemoteSocketAddress(), reason);
