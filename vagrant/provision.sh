@@ -20,12 +20,9 @@ if ! command -v node-agent >/dev/null; then
     if getent group muster-tls >/dev/null; then usermod --append --groups muster-tls "${SUDO_USER:-core}"; fi
 fi
 
-# What the first machine's discovery service answers to GET $1, without the head.
+# The first machine's discovery service. Arguments: a path, and options of curl.
 ask() {
-    exec 3<>"/dev/tcp/$first/$port" || return 1
-    printf 'GET %s HTTP/1.0\r\nHost: %s:%s\r\nAuthorization: Bearer %s\r\n\r\n' "$1" "$first" "$port" "$secret" >&3
-    sed '1,/^\r$/d' <&3
-    exec 3>&-
+    curl --fail --silent --noproxy '*' --max-time 20 "http://$first:$port$1" "${@:2}"
 }
 
 if [ "$address" = "$first" ]; then
@@ -40,50 +37,83 @@ VARIABLES
     fi
 fi
 
-# The first token that was given out there. Each machine asks when it is made, and keeps what it was told.
-token() {
-    ask '/admin/tokens?limit=1000' | tr '{' '\n' |
-        sed -n 's/.*"token":"\([^"]*\)".*"created":"\([^"]*\)".*/\2 \1/p' | sort | sed -n '1s/.* //p'
-}
-kept=/var/lib/coreos-vagrant/token
-for ((tries = 0; tries < 120; tries++)); do
-    [ ! -s "$kept" ] || break
-    if ! (token >"$kept") 2>/dev/null; then
-        sleep 1
-    elif [ ! -s "$kept" ]; then
-        [ "$address" != "$first" ] || ask "/new?size=$size" >/dev/null
-        sleep 1
+# Vagrant passes the token once it has read it from a machine, and says whether the cluster may still have to form.
+token=${MUSTER_TOKEN:-}
+forming=${MUSTER_FORMING:-}
+
+# Succeeds once the service has the new cluster's token. Only the first machine creates it.
+find_token() {
+    local listed
+    ask /health >/dev/null || return 1
+    if [ -n "$token" ]; then
+        # If the first machine was recreated, the others still wait at this token.
+        ask "/$token/_config/size" >/dev/null || { [ "$address" = "$first" ] && ask "/new/$token?size=$size" >/dev/null; }
+        return
     fi
+    listed=$(ask '/admin/tokens?limit=1000' --header @- <<<"Authorization: Bearer $secret") || return 1
+    token=$(tr '{' '\n' <<<"$listed" |
+        sed -n 's/.*"token":"\([^"]*\)".*"created":"\([^"]*\)".*/\2 \1/p' | sort | sed -n '1s/.* //p')
+    [ -n "$token" ] || [ "$address" != "$first" ] || ask "/new?size=$size" >/dev/null
+    [ -n "$token" ]
+}
+
+# A cluster that has formed restores its token itself. On an empty one, new machines could form a second cluster.
+deadline=$((SECONDS + 300))
+until [ -z "$forming" ] || find_token; do
+    if [ $SECONDS -ge $deadline ]; then
+        echo "no token from the discovery service at http://$first:$port after five minutes; start the first machine," \
+            "or run 'vagrant destroy' for a new cluster" >&2
+        exit 1
+    fi
+    sleep 1
 done
-[ -s "$kept" ] || {
-    echo "no token from the discovery service of the first machine, http://$first:$port, after two minutes" >&2
+[ -n "$token" ] || {
+    echo "Vagrant does not know this cluster's token; start another machine first, or run 'vagrant destroy'" >&2
     exit 1
 }
+echo "$token" >/var/lib/coreos-vagrant/token
+
+# The user-data of a machine that has booted from one takes effect at its next boot, and so do the proxy's ports.
+now=--now
+[ ! -e /var/lib/coreos-vagrant/vagrantfile-user-data ] || now=
 
 # moved in one piece to where muster-boot-late.path waits for it
 install -m 600 /dev/null /var/lib/coreos-vagrant/draft
-base64 --decode <<<"$user_data" | sed "/^[[:space:]]*#/!s|<token>|$(cat "$kept")|g" >/var/lib/coreos-vagrant/draft
+base64 --decode <<<"$user_data" | sed "/^[[:space:]]*#/!s|<token>|$token|g" >/var/lib/coreos-vagrant/draft
 grep -qiE 'cluster[-_]secret|MUSTER1-' /var/lib/coreos-vagrant/draft || chmod 644 /var/lib/coreos-vagrant/draft
 mv /var/lib/coreos-vagrant/draft /var/lib/coreos-vagrant/vagrantfile-user-data
 systemctl start muster-boot-late.service || true # waits for it; the status below has the result
 
-# Members wait for each other, so only the last machine can wait for its units.
-status=0
-if [ "$address" = "$last" ]; then
-    node-agent status --wait --timeout=300 || status=$?
+# Not in /etc, so that user-data can mask it. The package of an earlier release has no such proxy.
+unit=/usr/local/lib/systemd/system/muster-loopback-proxy.service
+if [ -n "$proxy" ] && [ -e /opt/muster/launch/loopback-proxy.sh ]; then
+    install -D -m 644 /dev/stdin $unit <<UNIT
+[Unit]
+Description=Plain HTTP on 127.0.0.1 for etcd's keys (Vagrant)
+
+[Service]
+ExecStart=/bin/sh /opt/muster/launch/loopback-proxy.sh $proxy
+DynamicUser=yes
+SupplementaryGroups=muster-tls
+Restart=always
+RestartSec=5s
+LimitCORE=0
+
+[Install]
+WantedBy=multi-user.target
+UNIT
+    systemctl daemon-reload
+    [ "$(systemctl is-enabled ${unit##*/})" = masked ] || systemctl enable --quiet $now ${unit##*/}
 else
-    node-agent status || status=$?
-    [ $status != 3 ] || status=0
+    rm -f $unit "/etc/systemd/system/multi-user.target.wants/${unit##*/}"
 fi
 
-has_member="systemctl is-active etcd etcd2 etcd-member | grep -q '^activ'"
-if [ $status != 0 ]; then
-    # Samples for CoreOS start units that Debian lacks, such as flanneld. Their cluster still forms.
-    timeout 30 bash -c "until $has_member; do sleep 1; done" || exit $status
-    echo "warning: $HOSTNAME starts its member, but is not in the state that user-data requests; see the report above" >&2
-fi
-
-if [ "$address" = "$last" ] && bash -c "$has_member"; then
-    timeout 60 bash -c 'until etcdctl cluster-health >/dev/null 2>&1; do sleep 1; done' ||
-        echo "the cluster does not answer yet; ask it again: vagrant ssh ${HOSTNAME} -c 'etcdctl cluster-health'"
+# Members wait for each other, so await.sh checks them later. Here, a machine fails only if it starts none.
+status=0
+report=$(node-agent status 2>&1) || status=$?
+if [ $status != 0 ] && [ $status != 3 ]; then
+    timeout 30 bash -c "until systemctl is-active etcd etcd2 etcd-member | grep -q '^activ'; do sleep 1; done" || {
+        echo "$report" >&2
+        exit $status
+    }
 fi

@@ -69,14 +69,19 @@ module Muster
     def hint(address)
       return unless template.wants_secret?
 
-      "The cluster boots from #{@name} and requires TLS. On a machine, etcdctl needs no options. From this host:\n" \
+      urls = template.loopback_ports.map { |port| "http://127.0.0.1:#{port}" }
+      curl = urls.empty? ? '' : ", and curl reaches the keys at #{urls.join(' and ')}"
+      "The cluster boots from #{@name} and requires TLS. On a machine, etcdctl needs no options#{curl}. From this host:\n" \
         "etcdctl --cluster-secret-file=#{secret_file.shellescape} --endpoints=https://#{address}:2379 member list"
     end
 
     private
 
     def template
-      UserData.new(File.read(file))
+      source = UserData.new(File.read(file))
+      # A forwarded port arrives at the machine's other interface.
+      forwarded = @name == SECURE && @settings.forwarded_ports.keys.map(&:to_s).include?('2379')
+      forwarded ? UserData.new(source.listening_everywhere) : source
     end
 
     # Git may convert the line endings.

@@ -2,9 +2,12 @@ require 'fileutils'
 require 'open3'
 require 'securerandom'
 require_relative 'bootstrap'
+require_relative 'guest'
 require_relative 'networks'
 require_relative 'provision'
 require_relative 'settings'
+require_relative 'startup'
+require_relative 'token'
 
 module Muster
   # The machines of a Vagrantfile.
@@ -18,12 +21,16 @@ module Muster
       --tmpfs=/run:exec --tmpfs=/run/lock --volume=/sys/fs/cgroup:/sys/fs/cgroup:rw --stop-signal=SIGRTMIN+3
     ].freeze
 
-    attr_reader :settings, :bootstrap
+    attr_reader :settings, :bootstrap, :startup
 
     def initialize(directory)
       @directory = directory
       @settings = Settings.read(directory)
       @bootstrap = Bootstrap.new(settings, kept, exists: ids.any?)
+      @token = Token.new(kept)
+      @startup = Startup.new(settings, bootstrap, @token)
+      # Some providers start their machines in parallel.
+      @lock = Mutex.new
     end
 
     def define(config)
@@ -38,15 +45,18 @@ module Muster
 
     # Before the first machine starts: what would come to nothing is told now.
     def check(provider)
-      return if @checked
+      @lock.synchronize do
+        next if @checked
 
-      bootstrap.check
-      check_user_data(provider)
-      check_network(provider) if ids.empty?
-      check_image(provider)
-      Subnet.keep(@directory, settings.subnet)
-      bootstrap.save
-      @checked = true
+        bootstrap.check
+        check_user_data(provider)
+        check_network(provider) if ids.empty?
+        check_image(provider)
+        Subnet.keep(@directory, settings.subnet)
+        bootstrap.save
+        @token.reset if ids.empty?
+        @checked = true
+      end
     end
 
     # After a machine was destroyed: with the last one goes what they shared.
@@ -126,7 +136,7 @@ module Muster
       netmask = provider == :docker ? 24 : '255.255.255.0' # docker's provider hands on what it is given
       override.vm.network :private_network, ip: settings.address(number, provider), netmask: netmask
       script = Provision.new(settings, provider, secret, bootstrap.size).script(number, user_data)
-      override.vm.provision 'muster', type: 'shell', inline: script, privileged: true
+      override.vm.provision Guest::PROVISIONER, type: 'shell', inline: script, privileged: true
       hint = bootstrap.hint(settings.address(1, provider)) if number == settings.machines
       override.vm.post_up_message = hint if hint
     end
@@ -137,11 +147,18 @@ module Muster
       rendered = UserData.fill(Provision.new(settings, provider, 'none', bootstrap.size).user_data(user_data), '0' * 32)
       plain, ok = validate(agent, rendered, "--machines=#{settings.machines}") if ok
       raise Refused, "#{user_data_file} has errors, so no machine is started:\n#{plain}" unless ok
+
+      $stderr.puts plain if plain.include?(': warning: ')
     end
 
     def validate(agent, text, *options)
       said, status = Open3.capture2e(agent, 'validate', *options, '-', stdin_data: text)
-      [said.gsub(/^(-|standard input):/, "#{user_data_file}:"), status.success?]
+      source = UserData.new(user_data)
+      named = said.gsub(/^(?:-|standard input):(\d*)/) do
+        line = Regexp.last_match(1)
+        "#{user_data_file}:#{source.line_of(line.to_i, text) unless line.empty?}"
+      end
+      [named, status.success?]
     end
 
     # The one that was built here, else the one that is installed.

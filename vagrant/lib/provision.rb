@@ -24,7 +24,8 @@ module Muster
     def user_data(text)
       return text unless @settings.discovery == 'own'
 
-      UserData.new(UserData.new(text).with_discovery(discovery)).with_size(@size, discovery)
+      sized = UserData.new(UserData.new(text).with_discovery(discovery)).with_size(@size, discovery)
+      UserData.new(sized).with_join(discovery)
     end
 
     # The script that the machine runs.
@@ -33,10 +34,10 @@ module Muster
         #!/bin/bash
         address=#{@settings.address(number, @provider)}
         first=#{first}
-        last=#{@settings.address(@settings.machines, @provider)}
         port=#{PORT}
         size=#{@size}
         secret=#{@secret}
+        proxy='#{UserData.new(text).loopback_arguments.join(' ')}'
         user_data=#{Base64.strict_encode64(user_data(text))}
         #{File.read(File.expand_path('../provision.sh', __dir__))}
       SCRIPT

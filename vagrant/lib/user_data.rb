@@ -13,6 +13,11 @@ module Muster
     IN_UNITS = /^(?!\s*[#;]).*(ETCD_(DISCOVERY|INITIAL_CLUSTER|DISCOVERY_SRV|PEERS|PEERS_FILE)=["']?[^\s"']|
                  \s--?(discovery|initial-cluster|discovery-srv|peers|peers-file)[=\s])/x.freeze
     URL_IN_UNITS = %r{^(?!\s*[#;])(.*ETCD_DISCOVERY=["']?)(https?://discovery\.etcd\.io/[^\s"']*|[^\s"']*#{TOKEN})}.freeze
+    OWN_ADDRESS = /\$(?:private|public)_ipv4/.freeze
+    TUTORIAL_PORTS = [2379, 4001].freeze
+    OTHER_LISTENERS = /^(?!\s*[#;]).*(ETCD_LISTEN_|\s--?listen-|config[-_]file|bind[-_]addr)/i.freeze
+    # In fleet's section, a variable or fleet.conf.
+    FLEET_PREFIX = /etcd[-_]key[-_]prefix["']?\s*[:=]\s*["']?([^\s"',}]*)/i.freeze
 
     attr_reader :text
 
@@ -48,12 +53,69 @@ module Muster
       end)
     end
 
+    # The copy in which members with the token at a URL take their place again after their machine was recreated.
+    def with_join(url)
+      return text unless text.include?(url)
+
+      member = value(value(document, 'coreos'), 'etcd2')
+      return text if said(member, 'discovery') != url || value(member, 'join') || said(member, 'compat').start_with?('0.4')
+      return text unless ['', 'off'].include?(said(member, 'proxy'))
+
+      apply([insert(member, 'join', 'auto')])
+    end
+
+    # The copy in which the shipped client URL is opened on all addresses.
+    def listening_everywhere
+      urls = secured.map { |member| value(member, 'listen-client-urls') }.grep(Psych::Nodes::Scalar)
+      apply(urls.select { |node| node.value == 'https://$private_ipv4:2379' }.map { |node| replace(node, 'https://0.0.0.0:2379') })
+    end
+
+    # The tutorials' ports that a member with a secret certainly leaves free on 127.0.0.1.
+    def loopback_ports
+      return [] if secured.size != 1 || said(secured.first, 'listen-client-urls').empty? || text.match?(OTHER_LISTENERS)
+      # The proxy must not run unless it knows which keys to protect.
+      return [] unless proxy_paths.all? { |path| path.match?(%r{\A/[\w./-]+\z}) }
+
+      urls = pairs(secured.first).select { |key, _| key.to_s.start_with?('listen-') }
+                                 .flat_map { |key, _| said(secured.first, key).split(',') }.grep_v(OWN_ADDRESS)
+      TUTORIAL_PORTS.reject { |port| urls.any? { |url| url.match?(/:#{port}\b/) } }
+    end
+
+    # The arguments of loopback-proxy.sh; none if it must not run.
+    def loopback_arguments
+      ports = loopback_ports
+      ports.empty? ? [] : [proxy_paths.first, *ports, *proxy_paths.drop(1)]
+    end
+
+    # The client URL of the member at an address, or nil if the file does not say.
+    def client_url(address)
+      return unless text.b.match?(HEADER)
+
+      members.flat_map { |member| said(member, 'advertise-client-urls').split(',') }
+             .grep(OWN_ADDRESS).first&.strip&.sub(OWN_ADDRESS, address)
+    rescue Psych::SyntaxError
+      nil # reported by the validation
+    end
+
+    # The line of this text that a line of a copy comes from. A copy only changes values and adds keys.
+    def line_of(number, copy)
+      keys = text.b.lines.map { |line| line[/\A[^:]*/] }
+      copy.b.lines.first([number - 1, 0].max).inject(1) { |at, line| line[/\A[^:]*/] == keys[at - 1] ? at + 1 : at }
+    end
+
     # The copy with the token put in, as each machine makes it.
     def self.fill(text, token)
       text.lines.map { |line| line.lstrip.start_with?('#') ? line : line.gsub(TOKEN, token) }.join
     end
 
     private
+
+    # The directory of the member's certificate for local programs, and fleet's key prefixes.
+    def proxy_paths
+      directory = said(secured.first, 'local-tls-dir')
+      prefixes = text.lines.grep_v(/\A\s*[#;]/).join.scan(FLEET_PREFIX).flatten
+      [directory.empty? ? '/run/muster/tls' : directory, *prefixes.map { |prefix| prefix.sub(%r{\A/?}, '/') }.uniq]
+    end
 
     # The sections that configure a member.
     def members

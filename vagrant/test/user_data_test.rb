@@ -76,7 +76,39 @@ class UserDataTest < Minitest::Test
                  Muster::UserData.fill("# <token>\n  discovery: #{URL}\n", 'abc')
   end
 
+  def test_members_with_the_token_join_by_themselves_unless_the_file_decides
+    text = "#cloud-config\ncoreos:\n  etcd2:\n    discovery: #{URL}\n"
+    assert_equal text.sub('    disc', "    join: auto\n    disc"), Muster::UserData.new(text).with_join(URL)
+    ["#{text}    join: ''\n", "#{text}    proxy: on\n", "#{text}    compat: 0.4\n", text.sub('etcd2', 'etcd'),
+     text.sub(URL, 'http://10.9.9.9/abc')].each do |other|
+      assert_equal other, Muster::UserData.new(other).with_join(URL)
+    end
+  end
+
+  def test_the_proxy_never_takes_a_port_of_the_member
+    { 'https://$private_ipv4:2379' => [2379, 4001], 'https://0.0.0.0:2379' => [4001], 'https://[::]:2379' => [4001],
+      'https://$private_ipv4:2379,https://localhost:2379,https://:4001' => [], '' => [],
+      "https://$private_ipv4:2379\n    listen-metrics-urls: http://127.0.0.1:4001" => [2379],
+      "https://$private_ipv4:2379\n  units:\n  - content: Environment=ETCD_LISTEN_CLIENT_URLS=x" => [] }.each do |urls, ports|
+      assert_equal ports, secure(urls).loopback_ports, urls
+    end
+    assert_empty Muster::UserData.new(secure('https://$private_ipv4:2379').text.sub('cluster-secret', 'name')).loopback_arguments
+  end
+
+  def test_the_proxy_protects_another_prefix_of_fleet_or_does_not_run
+    ["  fleet:\n    etcd_key_prefix: '/own/'", "  units:\n  - content: Environment=FLEET_ETCD_KEY_PREFIX=own/"].each do |more|
+      assert_equal ['/run/muster/tls', 4001, '/own/'], secure("https://0.0.0.0:2379\n#{more}").loopback_arguments
+    end
+    ['/$private_ipv4', ">\n      /own"].each do |prefix|
+      assert_empty secure("https://0.0.0.0:2379\n  fleet:\n    etcd-key-prefix: #{prefix}").loopback_arguments
+    end
+  end
+
   private
+
+  def secure(urls)
+    Muster::UserData.new("#cloud-config\ncoreos:\n  etcd2:\n    cluster-secret: x\n    listen-client-urls: #{urls}\n")
+  end
 
   def copy(text)
     Muster::UserData.new(text).with_discovery(URL)

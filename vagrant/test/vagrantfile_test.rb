@@ -126,10 +126,27 @@ class VagrantfileTest < Minitest::Test
   def test_nothing_starts_without_a_package_and_sound_user_data_passes
     setting('subnet', '198.51.100.0/24')
     write('user-data', USER_DATA)
-    load_cluster.check(:virtualbox)
+    assert_output('', /open-cluster/) { load_cluster.check(:virtualbox) }
     assert_equal '198.51.100.0/24', read('.vagrant/muster/subnet')
     File.delete(File.join(@directory, 'muster.deb'))
-    assert_match(%r{no package muster.deb; './muster package' makes it}, refused { load_cluster.check(:virtualbox) })
+    capture_io do
+      assert_match(%r{no package muster.deb; './muster package' makes it}, refused { load_cluster.check(:virtualbox) })
+    end
+  end
+
+  def test_a_warning_names_its_line_in_the_users_file
+    setting('subnet', '198.51.100.0/24')
+    write('user-data', USER_DATA.sub('  units:', "  flet: {}\n  units:"))
+    assert_output('', %r{/user-data:11:3: warning: unknown key "flet"}) { load_cluster.check(:virtualbox) }
+  end
+
+  def test_the_proxy_gets_the_ports_that_the_member_leaves
+    assert_equal ['/run/muster/tls 2379 4001'], render.scan(/proxy='(.*)'/).flatten.uniq
+
+    setting('forwarded_ports', 2379 => 2379)
+    rendered = render
+    assert_equal ['/run/muster/tls 4001'], rendered.scan(/proxy='(.*)'/).flatten.uniq
+    assert_includes rendered, 'listen-client-urls: https://0.0.0.0:2379'
   end
 
   def test_what_machines_shared_goes_with_the_last_one
@@ -156,7 +173,8 @@ class VagrantfileTest < Minitest::Test
 
   def test_node_agent_accepts_the_generated_secret_and_verifies_its_checksum
     setting('subnet', '198.51.100.0/24')
-    load_cluster.check(:virtualbox)
+    assert_silent { load_cluster.check(:virtualbox) }
+    assert File.exist?(File.join(@directory, '.vagrant/muster/forming'))
     mistyped = read(SECRET_FILE).strip.sub(/(?<=-)./) { |digit| digit == 'A' ? 'B' : 'A' }
     write(SECRET_FILE, mistyped)
     write('.vagrant/machines/core-01/virtualbox/id', 'x')
@@ -187,7 +205,7 @@ class VagrantfileTest < Minitest::Test
 
   def test_own_user_data_may_ask_for_a_secret
     write('user-data', "#cloud-config\n# <secret>\ncoreos:\n  etcd2:\n    cluster_secret: '<secret>'\n")
-    assert_match(/# <secret>\n.*\n.*\n +cluster-size: 3\n +discovery: .*\n +cluster_secret: MUSTER1-\w{58}\n/, render)
+    assert_match(/# <secret>\n.*\n.*\n +join: auto\n +cluster-size: 3\n +discovery: .*\n +cluster_secret: MUSTER1-\w{58}\n/, render)
 
     write('user-data', "#{read('user-data')}    discovery: https://discovery.example.com/abc\n")
     refute_includes render, 'cluster-size'

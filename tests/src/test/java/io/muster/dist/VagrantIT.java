@@ -25,7 +25,7 @@ class VagrantIT {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"vagrantfile", "user_data", "networks"})
+    @ValueSource(strings = {"vagrantfile", "user_data", "networks", "startup"})
     void testsBesideTheVagrantfilePass(String name) {
         Path ruby = Prerequisites.program("ruby", "ruby");
         Path test = Path.of(System.getProperty("muster.sources", ".."), "vagrant", "test", name + "_test.rb");

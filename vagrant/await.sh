@@ -1,0 +1,54 @@
+# Run as root on a machine once enough of the others run. It succeeds when the machine's member votes and has a leader.
+# $1: seconds to wait, $2: the token's URL, $3: the other members' client URLs, if the cluster has formed
+set -uo pipefail
+deadline=$((SECONDS + $1))
+token_url=$2
+others=$3
+
+# A property of the unit that runs the member. Units of the user do not record which one that is.
+member() {
+    local unit
+    for unit in $(cat /var/lib/muster/member-unit 2>/dev/null) etcd2.service etcd.service etcd-member.service; do
+        if [ "$(systemctl show --value --property=ActiveState "$unit")" != inactive ]; then
+            systemctl show --value --property="$1" "$unit"
+            return
+        fi
+    done
+}
+
+left() { echo $((deadline > SECONDS ? deadline - SECONDS : 1)); }
+
+# The token leads nowhere if the first machine is down, if members of release 0.3.0 would have to restore it, or if the
+# user-data has no `join: auto`.
+if [ -n "$others" ]; then
+    until [ "$(member ActiveState)" != activating ] || [ $SECONDS -ge 60 ]; do sleep 1; done
+    if [ "$(member ActiveState)" = activating ] && { [ "$(member NRestarts)" != 0 ] ||
+        ! curl --fail --silent --noproxy '*' --max-time 20 --output /dev/null "$token_url/_config/size"; }; then
+        echo "the member does not start through its token; joining $others"
+        node-agent join "$others" || true # the status below has the result
+    fi
+fi
+
+if ! node-agent status --wait --timeout="$(left)" | sed -u '/^done /d'; then
+    # Samples for CoreOS start units that Debian lacks, such as flanneld. Their cluster still forms.
+    while :; do
+        report="$(member ActiveState) $(member StatusText)"
+        case $report in
+        'active ok: '* | 'active note: '* | 'active ') break ;;
+        'active waiting: '* | 'activating '*) [ $SECONDS -ge $deadline ] || { sleep 1 && continue; } ;;
+        esac
+        echo "$HOSTNAME has no working member: $report" >&2
+        journalctl --no-pager --quiet --lines=5 --unit=etcd2 --unit=etcd --unit=etcd-member >&2
+        exit 1
+    done
+    echo "warning: $HOSTNAME runs its member, but is not in the state that user-data requests; see the report above" >&2
+fi
+
+# The tutorials' curl lines must work as soon as Vagrant returns.
+proxy=muster-loopback-proxy.service
+if [ "$(member ActiveState)" = active ] && [[ $(systemctl is-active $proxy) == activ* ]]; then
+    port=$(systemctl show --value --property=ExecStart $proxy | grep -Eo ' (2379|4001) ' | head -n 1 | tr -d ' ')
+    curl --fail --silent --noproxy '*' --max-time 20 --retry 60 --retry-delay 1 --retry-all-errors --output /dev/null \
+        "http://127.0.0.1:$port/version" ||
+        echo "warning: the proxy for curl does not respond at 127.0.0.1:$port; see journalctl -u $proxy" >&2
+fi
