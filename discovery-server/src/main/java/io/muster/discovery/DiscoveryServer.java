@@ -18,6 +18,7 @@ import io.muster.discovery.edge.ProxyHeaders;
 import io.muster.discovery.edge.PublicUrl;
 import io.muster.discovery.edge.RequestLimiter;
 import io.muster.discovery.edge.RequestLimits;
+import io.muster.discovery.http.ChosenTokenApi;
 import io.muster.discovery.http.Metrics;
 import io.muster.discovery.http.PlainResponse;
 import io.muster.discovery.http.ServiceApi;
@@ -80,10 +81,10 @@ public final class DiscoveryServer implements AutoCloseable {
     private final GrpcPort grpc;
     private final Javalin javalin;
 
-    private DiscoveryServer(DiscoveryConfig config, Listeners listeners, Backend backend, Metrics metrics) {
+    private DiscoveryServer(
+            DiscoveryConfig config, Listeners listeners, Backend backend, Metrics metrics, InstantSource clock) {
         this.listeners = listeners;
         this.backend = backend;
-        InstantSource clock = InstantSource.system();
         this.registry = new Registry(
                 backend.keyspace(),
                 new Registry.Settings(
@@ -106,11 +107,10 @@ public final class DiscoveryServer implements AutoCloseable {
         }
         new TokenStatusApi(registry, views, urls, clock).addTo(routes, limits.body());
         keys.addTo(routes, limits.body());
+        NewTokenLimiter newTokens = new NewTokenLimiter(limits.newTokens(), metrics.meters());
+        new ChosenTokenApi(registry, newTokens, metrics, urls, config.permissive()).addTo(routes, limits.body());
         new ServiceApi(registry, metrics, urls, config.permissive()).addTo(routes, limits.body());
-        NewTokenLimiter newTokens = new NewTokenLimiter(
-                limits.newTokens(),
-                metrics.meters(),
-                new NewTokenQueue(limits, new TokenRouter(routes, usage, metrics)));
+        newTokens.setHandler(new NewTokenQueue(limits, new TokenRouter(routes, usage, metrics)));
         RequestLimiter requests = new RequestLimiter(limits, metrics.meters(), newTokens);
         ConnectionLimiter connections = new ConnectionLimiter(usage, config.edge(), metrics.meters(), requests);
         this.shutdown = new GracefulShutdown(metrics.meters(), connections);
@@ -136,11 +136,17 @@ public final class DiscoveryServer implements AutoCloseable {
     ///
     /// @throws StartFailure when the address or the data directory cannot be used
     static DiscoveryServer start(DiscoveryConfig config) throws StartFailure, InterruptedException {
+        return start(config, InstantSource.system());
+    }
+
+    /// @param clock the time of tokens and of the access log
+    static DiscoveryServer start(DiscoveryConfig config, InstantSource clock)
+            throws StartFailure, InterruptedException {
         Listeners listeners = Listeners.prepare(config.edge());
         Metrics metrics = new Metrics();
         Backend backend = config.backend().open(metrics.memberMeters());
         try {
-            return serve(config, listeners, backend, metrics);
+            return serve(config, listeners, backend, metrics, clock);
         } catch (RuntimeException e) {
             listeners.close();
             backend.close();
@@ -149,8 +155,8 @@ public final class DiscoveryServer implements AutoCloseable {
     }
 
     private static DiscoveryServer serve(
-            DiscoveryConfig config, Listeners listeners, Backend backend, Metrics metrics) {
-        DiscoveryServer server = new DiscoveryServer(config, listeners, backend, metrics);
+            DiscoveryConfig config, Listeners listeners, Backend backend, Metrics metrics, InstantSource clock) {
+        DiscoveryServer server = new DiscoveryServer(config, listeners, backend, metrics, clock);
         server.javalin.start();
         String url = config.host().orElseGet(listeners::url);
         LOG.info("discovery server started with {} and host \"{}\"", backend.description(), url);

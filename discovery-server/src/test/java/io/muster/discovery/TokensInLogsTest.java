@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.fixture.CapturedErrors;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tokens in logs, which are too short to join a cluster by.
 class TokensInLogsTest {
     private static final String PRIVATE = "/v2/keys/_etcd/registry/a-name-nobody-guesses/_config/size";
+    private static final String CHOSEN = "9F3C1B7E-52D0-4A86-B1E4-7C09D8F2635A";
 
     @TempDir
     private Path data;
@@ -28,6 +30,7 @@ class TokensInLogsTest {
                     token = service.newToken(3).replaceAll(".*/", "");
                     assertEquals(200, service.get("/" + token).statusCode());
                     assertEquals(201, service.send("PUT", PRIVATE, "value=3").statusCode());
+                    assertEquals(200, service.get("/new/" + CHOSEN).statusCode());
                     // Earlier requests on the same connection are in the log by now.
                     assertEquals(200, service.get("/robots.txt").statusCode());
                 }
@@ -38,6 +41,8 @@ class TokensInLogsTest {
             assertFalse(log.contains(token), log);
             assertTrue(log.contains("/_etcd/registry/a-name-n"), log);
             assertFalse(log.contains("a-name-nobody-guesses"), log);
+            assertTrue(log.contains("/new/9F3C1B7E"), log);
+            assertFalse(log.toUpperCase(Locale.ROOT).contains("7C09D8F2635A"), log);
         }
     }
 }

@@ -74,6 +74,7 @@ class AdmissionIT extends AdmissionFixture {
                 Set.of(
                         "client /log-in",
                         "discovery /new",
+                        "discovery /new/{id}",
                         "peer /muster/side",
                         "peer /muster/addresses",
                         "grpc /etcdserverpb.Auth/Authenticate"),

@@ -36,9 +36,9 @@ public enum AccessLog {
     private static final DateTimeFormatter COMMON_TIME =
             DateTimeFormatter.ofPattern("dd/MMM/yyyy:HH:mm:ss Z", Locale.ENGLISH);
 
-    // Created tokens, and those that founders name.
-    private static final Pattern TOKEN =
-            Pattern.compile("([a-f0-9]{8})[a-f0-9]{24}|(?<=/_etcd/registry/)([^/?\"\\s]{8})[^/?\"\\s]+");
+    // Chosen IDs in any spelling, created tokens, and those that founders name.
+    private static final Pattern TOKEN = Pattern.compile("(?<=/new/)([^/?\"\\s]{8})[^/?\"\\s]+"
+            + "|([a-f0-9]{8})[a-f0-9]{24}|(?<=/_etcd/registry/)([^/?\"\\s]{8})[^/?\"\\s]+");
 
     /// @throws IllegalArgumentException with a reason for the user
     static AccessLog parse(String text) {
@@ -81,7 +81,7 @@ public enum AccessLog {
 
     /// Shortens tokens: a whole one would let readers of the log join its cluster.
     private static String withoutTokens(String line) {
-        return TOKEN.matcher(line).replaceAll("$1$2");
+        return TOKEN.matcher(line).replaceAll("$1$2$3");
     }
 
     // Omits the query, which may contain a client's secret.

@@ -4,4 +4,4 @@ package io.muster.discovery.edge;
 ///
 /// @param cause names the client and the limit
 /// @param seconds until the client may try again; 0 when nobody knows
-record Excess(String cause, long seconds) {}
+public record Excess(String cause, long seconds) {}

@@ -18,6 +18,7 @@ import org.eclipse.jetty.util.Callback;
 
 /// The limiter of new tokens. Each token is stored for days, so each client may create only a number of them an
 /// hour. It counts requests for `/new`, those that set a size as in private discovery, and clusters' claims.
+/// `/new/ID` calls [#count] itself, because it may only repeat a creation.
 public final class NewTokenLimiter extends Handler.Wrapper {
     private static final String SIZE = "/_config/size";
     private static final String CLAIM = "/" + TokenKey.CLAIM.name();
@@ -27,8 +28,7 @@ public final class NewTokenLimiter extends Handler.Wrapper {
     private final Counter rejections;
 
     /// @param perHour 0 for no limit
-    public NewTokenLimiter(int perHour, MeterRegistry meters, Handler next) {
-        super(next);
+    public NewTokenLimiter(int perHour, MeterRegistry meters) {
         this.perHour = perHour;
         this.rate = new RateLimiter(Math.max(1, perHour), Math.max(1, perHour), Duration.ofHours(1));
         this.rejections = RequestLimiter.rejections("new_tokens", meters);
@@ -51,7 +51,7 @@ public final class NewTokenLimiter extends Handler.Wrapper {
     }
 
     /// Counts a request for a new token, or rejects it.
-    Optional<Excess> count(InetAddress client) {
+    public Optional<Excess> count(InetAddress client) {
         long seconds = perHour == 0 ? 0 : rate.tryAcquire(client);
         if (seconds == 0) {
             return Optional.empty();

@@ -40,9 +40,7 @@ public final class NewTokenQueue extends Handler.Wrapper {
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) throws Exception {
-        if (!limited
-                || RequestBody.isPresent(request)
-                || !NewTokenLimiter.path(request).equals("/new")) {
+        if (!limited || RequestBody.isPresent(request) || !isForNewToken(NewTokenLimiter.path(request))) {
             return super.handle(request, response, callback);
         }
         InetAddress client = ClientCounter.of(request);
@@ -57,6 +55,10 @@ public final class NewTokenQueue extends Handler.Wrapper {
         }
         serve(request, response, done);
         return true;
+    }
+
+    private static boolean isForNewToken(String path) {
+        return path.equals("/new") || path.startsWith("/new/");
     }
 
     private void serve(Request request, Response response, Callback done) {

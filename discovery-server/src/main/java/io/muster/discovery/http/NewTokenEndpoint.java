@@ -1,5 +1,6 @@
 package io.muster.discovery.http;
 
+import io.javalin.http.Context;
 import io.muster.api.keys.Form;
 import io.muster.discovery.edge.PublicUrl;
 import io.muster.discovery.registry.ClusterSize;
@@ -20,7 +21,15 @@ record NewTokenEndpoint(Registry registry, PublicUrl publicUrl, boolean permissi
     private static final Logger LOG = LoggerFactory.getLogger(NewTokenEndpoint.class);
 
     /// @param text the token's URL without a newline, or an error
-    record Answer(int status, String text) {}
+    record Answer(int status, String text) {
+        void sendTo(Context context) {
+            if (status == 200) {
+                context.contentType(PlainResponse.TEXT).result(text);
+            } else {
+                PlainResponse.error(context, status, text);
+            }
+        }
+    }
 
     /// Creates a token.
     ///
@@ -43,22 +52,29 @@ record NewTokenEndpoint(Registry registry, PublicUrl publicUrl, boolean permissi
                 LOG.warn("no token created: {}", fault.toString());
                 return new Answer(400, "Unable to generate token");
             }
-            LOG.info(
-                    "New cluster created {} size={}",
-                    given.readOnly().orElse(given.token()).brief(),
-                    size);
-            String base = publicUrl.of(attribute) + "/";
-            String url = base + given.token();
-            return new Answer(
-                    200,
-                    given.readOnly()
-                            .map(shown -> url + "\n" + base + shown + "\n")
-                            .orElse(url));
+            return created(given, size, attribute);
         });
     }
 
+    /// Logs a new token, and returns its URLs.
+    Answer created(Registry.IssuedToken given, ClusterSize size, Function<String, @Nullable Object> attribute) {
+        LOG.info(
+                "New cluster created {} size={}",
+                given.readOnly().orElse(given.token()).brief(),
+                size);
+        return urls(given, attribute);
+    }
+
+    Answer urls(Registry.IssuedToken given, Function<String, @Nullable Object> attribute) {
+        String base = publicUrl.of(attribute) + "/";
+        String url = base + given.token();
+        return new Answer(
+                200,
+                given.readOnly().map(shown -> url + "\n" + base + shown + "\n").orElse(url));
+    }
+
     // The original ignores unknown fields.
-    private boolean secret(String field) throws ClusterSize.Refused {
+    boolean secret(String field) throws ClusterSize.Refused {
         return switch (field) {
             case "true", "1" -> true;
             case "", "false", "0" -> false;

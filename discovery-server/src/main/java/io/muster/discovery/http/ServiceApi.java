@@ -86,11 +86,7 @@ public final class ServiceApi {
                         RequestForm.of(Exchange.of(context)), context.req()::getAttribute)
                 .toCompletableFuture()
                 .join();
-        if (answer.status() == 200) {
-            context.contentType(PlainResponse.TEXT).result(answer.text());
-        } else {
-            PlainResponse.error(context, answer.status(), answer.text());
-        }
+        answer.sendTo(context);
         metrics.countNew(answer.status(), context.method().name());
     }
 

@@ -9,14 +9,18 @@ import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.PortUsage;
+import io.muster.http.server.RequestTarget;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Keyspace;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of keys below tokens. It answers as `/v2/keys` does.
 final class TokenKeysHandler implements AutoCloseable {
+    private static final String BOOTSTRAP_QUERY = "quorum=false&recursive=false&sorted=false";
+
     private final Backend backend;
     private final Registry registry;
     private final ClientSettings settings;
@@ -59,12 +63,26 @@ final class TokenKeysHandler implements AutoCloseable {
             Registry.ResolvedToken named = registry.resolve(name);
             String below = key.path().substring(name.directory().path().length());
             Key there = Key.of(named.token().directory().path() + below);
-            handler(named.mayRegister()).serve(there, exchange);
+            Optional<Failure> held = there.equals(named.token().sizeKey()) && isBootstrap(exchange)
+                    ? registry.hold(named.token())
+                    : Optional.empty();
+            if (held.isPresent()) {
+                PlainResponse.failure(held.get(), exchange.response(), exchange.callback());
+            } else {
+                handler(named.mayRegister()).serve(there, exchange);
+            }
         } catch (RegistryUnavailable e) {
             // Nodes retry after every status 5xx.
             Failure failure = new Failure(ErrorCode.RAFT_INTERNAL, String.valueOf(e.getMessage()), 0);
             PlainResponse.failure(failure, exchange.response(), exchange.callback());
         }
+    }
+
+    // etcd exits if its registration fails, but retries its read of the size. Discovery clients read with this
+    // query; people and running members do not. Safety does not depend on that: the registration is refused anyway.
+    private static boolean isBootstrap(Exchange exchange) {
+        return exchange.request().getMethod().equals("GET")
+                && BOOTSTRAP_QUERY.equals(RequestTarget.of(exchange.request()).query());
     }
 
     private synchronized KeysHandler handler(boolean mayRegister) {

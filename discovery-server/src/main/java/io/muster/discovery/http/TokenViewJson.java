@@ -59,6 +59,7 @@ final class TokenViewJson {
             json.member("secret").raw("true");
         }
         view.created().ifPresent(created -> json.moment("created", created));
+        view.opens().ifPresent(opens -> json.moment("opens", opens));
         view.end().ifPresent(end -> json.moment("expires", end));
         json.member("members", view.members(), TokenViewJson::write);
         json.member("surplus", view.surplus(), TokenViewJson::write);

@@ -120,6 +120,7 @@ record TokenPage(
     static TokenPage of(String name, TokenView view, Assets assets, @Nullable Invitation join) {
         List<Fact> facts = new ArrayList<>();
         view.created().ifPresent(at -> facts.add(new Fact("Created", Moment.of(at))));
+        view.opens().ifPresent(at -> facts.add(new Fact("Registrations open", Moment.of(at))));
         String headline =
                 switch (view.state()) {
                     case TokenView.Waiting waiting ->

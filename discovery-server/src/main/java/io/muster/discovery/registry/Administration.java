@@ -4,6 +4,7 @@ import io.muster.discovery.registry.TokenRecord.Claim;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Node;
 import io.muster.member.cluster.PublishedCluster;
+import io.muster.member.token.TokenHold;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -42,8 +43,8 @@ public final class Administration {
         long bytes = 0;
         int seen = 0;
         for (Token token : new Shards(keyspace).tokens(after, limit)) {
-            Optional<TokenView> view =
-                    TokenViewBuilder.of(TokenContents.read(token, keyspace), _ -> Optional.empty(), settings);
+            Optional<TokenView> view = TokenViewBuilder.of(
+                    TokenContents.read(token, keyspace), _ -> Optional.empty(), settings, Optional.empty());
             view.ifPresent(listed::add);
             bytes += view.map(TokenView::bytes).orElse(0L);
             if (++seen == limit || bytes > LISTING_BYTES) {
@@ -124,7 +125,10 @@ public final class Administration {
         if (inService(contents).isEmpty()) {
             return false;
         }
-        keyspace.write(new Command.Set(token.clusterKey(), false, PublishedCluster.RESET, null, false));
+        // Any cluster may claim such a token already, and a reset would end its hold.
+        if (contents.hasAllFounders() || !TokenHold.isMarked(contents.keys())) {
+            keyspace.write(new Command.Set(token.clusterKey(), false, PublishedCluster.RESET, null, false));
+        }
         return true;
     }
 

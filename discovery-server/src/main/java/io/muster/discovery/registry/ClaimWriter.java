@@ -69,7 +69,8 @@ record ClaimWriter(BlockingKeyspace keyspace, Registry.Settings settings, Regist
         if (values.values().stream().anyMatch(rules::isTooLong)) {
             return rules.rejectLongValue().failure();
         }
-        if (!saveRecord(contents, completeRecord(contents, secret, values, text, now))) {
+        if (!new TokenRecordStore(keyspace)
+                .replace(contents, completeRecord(contents, secret, values, text, now), usage)) {
             return new Failure(ErrorCode.COMPARE_FAILED, "another change came first", contents.index());
         }
         try {
@@ -104,32 +105,12 @@ record ClaimWriter(BlockingKeyspace keyspace, Registry.Settings settings, Regist
         long bytes = MemoryEstimate.ofToken(values.size(), values)
                 + MemoryEstimate.ofPublication(text)
                 + MemoryEstimate.ofPublication(contents.keys().moved().text());
-        TokenRecord complete =
-                TokenRecord.of(now, secret || contents.isSecret(), bytes).completedAt(now);
+        TokenRecord complete = TokenRecord.of(now, secret || contents.isSecret(), bytes)
+                .completedAt(now)
+                .asRecreated();
         for (String id : values.keySet()) {
             complete = complete.withClaim(id, new Claim(now, null));
         }
         return complete;
-    }
-
-    private boolean saveRecord(TokenContents contents, TokenRecord after) throws RegistryUnavailable {
-        long more =
-                after.bytes() - contents.tokenRecord().map(TokenRecord::bytes).orElse(0L);
-        boolean isNew = contents.stored().isEmpty();
-        if (isNew) {
-            usage.addToken(more);
-        } else if (!usage.addBytes(more)) {
-            throw usage.full();
-        }
-        TokenRecordStore.Versioned before = contents.stored().orElseGet(() -> new TokenRecordStore.Versioned(after, 0));
-        if (new TokenRecordStore(keyspace).replace(contents.token(), before, after)) {
-            return true;
-        }
-        if (isNew) {
-            usage.removeToken(more);
-        } else {
-            usage.addBytes(-more);
-        }
-        return false;
     }
 }

@@ -8,6 +8,7 @@ import io.muster.keyspace.KeySubscription;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read.Consistency;
+import io.muster.member.token.TokenHold;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -28,13 +29,14 @@ import org.jspecify.annotations.Nullable;
 public final class Registry implements AutoCloseable {
     private static final Duration PROBE_LIFE = Duration.ofSeconds(5);
 
-    private final Keyspace keyspace;
+    private final StorageUptime keyspace;
     private final BlockingKeyspace blocking;
     private final TokenRecordStore records;
     private final Settings settings;
     private final RandomGenerator random;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Keyspace clientKeyspace;
+    private final TokenWriter writer;
     private final RegistryUsage usage;
     private final AtomicReference<@Nullable Probe> lastProbe = new AtomicReference<>();
 
@@ -67,15 +69,15 @@ public final class Registry implements AutoCloseable {
     /// Opens the registry on a keyspace.
     ///
     /// @param random must be secure: a token is a password
-    public Registry(Keyspace keyspace, Settings settings, RandomGenerator random) {
-        this.keyspace = keyspace;
+    public Registry(Keyspace storage, Settings settings, RandomGenerator random) {
+        this.keyspace = new StorageUptime(storage, settings.clock());
         this.settings = settings;
         this.random = random;
         this.blocking =
                 new BlockingKeyspace(keyspace, settings.shared() ? Consistency.LINEARIZABLE : Consistency.LOCAL);
         this.records = new TokenRecordStore(blocking);
         this.usage = new RegistryUsage(settings.capacity());
-        TokenWriter writer = new TokenWriter(blocking, settings, usage);
+        this.writer = new TokenWriter(blocking, settings, usage, keyspace);
         this.clientKeyspace = new TokenKeyspace(keyspace, writer, threads, settings.shared());
     }
 
@@ -114,6 +116,29 @@ public final class Registry implements AutoCloseable {
                         usage.removeToken(bytes);
                     }
                 });
+    }
+
+    /// Creates the token with a [ChosenId], unless it exists. It begins with a [TokenHold].
+    ///
+    /// @param secret give it a second name by which it can only be read
+    /// @throws RegistryUnavailable at a limit, or when the outcome is unknown; the call can be repeated
+    public Creation create(Token id, ClusterSize size, boolean secret, Creation.Quota quota)
+            throws RegistryUnavailable {
+        return writer.create(new ChosenTokenWriter.Request(id, size, secret, quota));
+    }
+
+    /// The refusal that a registration would get during a [TokenHold], by this server's copy of the token.
+    public Optional<Failure> hold(Token token) throws RegistryUnavailable {
+        BlockingKeyspace local = new BlockingKeyspace(keyspace, Consistency.LOCAL);
+        if (local.find(token.clusterKey())
+                .filter(found -> TokenHold.MARK.equals(found.node().value()))
+                .isEmpty()) {
+            return Optional.empty();
+        }
+        TokenContents contents = TokenContents.read(token, local);
+        return keyspace.hold(contents, settings.clock().instant())
+                .filter(_ -> !contents.isOver(settings))
+                .map(contents::held);
     }
 
     /// The number of tokens, as counted by this server.
@@ -182,8 +207,13 @@ public final class Registry implements AutoCloseable {
     /// @return empty when the token is unknown
     /// @throws RegistryUnavailable when the keyspace does not answer
     public Optional<TokenView> view(Token token) throws RegistryUnavailable {
+        TokenContents contents = TokenContents.read(token, blocking);
+        Instant now = settings.clock().instant();
         return TokenViewBuilder.of(
-                TokenContents.read(token, blocking), new BootReportStore(blocking, usage).of(token), settings);
+                contents,
+                new BootReportStore(blocking, usage).of(token),
+                settings,
+                keyspace.hold(contents, now).map(now::plus));
     }
 
     /// Calls back after each change of a token's view, until the subscription is closed. The callback must be

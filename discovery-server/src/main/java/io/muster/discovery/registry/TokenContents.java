@@ -8,9 +8,11 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
 import io.muster.member.cluster.PublishedCluster;
 import io.muster.member.token.TokenFailure;
+import io.muster.member.token.TokenHold;
 import io.muster.member.token.TokenKey;
 import io.muster.member.token.TokenState;
 import io.muster.member.token.TokenValue;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -117,6 +119,11 @@ record TokenContents(
         return new Failure(code, rejection.reason(), index);
     }
 
+    /// The refusal of a registration during a [TokenHold], as an error after which clients try again.
+    Failure held(Duration remaining) {
+        return new Failure(ErrorCode.RAFT_INTERNAL, TokenHold.explain(remaining), index);
+    }
+
     /// The estimated memory of what its cluster has stored.
     long clusterBytes() {
         return MemoryEstimate.ofPublication(publishedText())
@@ -184,6 +191,10 @@ record TokenContents(
 
     boolean isDeleted() {
         return tokenRecord().filter(TokenRecord::deleted).isPresent();
+    }
+
+    boolean isRecreated() {
+        return tokenRecord().filter(TokenRecord::recreated).isPresent();
     }
 
     boolean isSecret() {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param claims by the id of the registration
 /// @param deleted whether the record only keeps a cluster from recreating a token that was deleted
 /// @param refused when a cluster last tried to recreate the expired or deleted token; null for never
+/// @param recreated whether its cluster has claimed the token, and so has set its size
 record TokenRecord(
         Instant created,
         boolean secret,
@@ -32,7 +33,8 @@ record TokenRecord(
         long bytes,
         Map<String, Claim> claims,
         boolean deleted,
-        @Nullable Instant refused) {
+        @Nullable Instant refused,
+        boolean recreated) {
     TokenRecord {
         claims = new LinkedHashMap<>(claims);
     }
@@ -45,13 +47,13 @@ record TokenRecord(
     record Claim(Instant at, @Nullable String value) {}
 
     static TokenRecord of(Instant created, boolean secret, long bytes) {
-        return new TokenRecord(created, secret, null, null, 0, bytes, Map.of(), false, null);
+        return new TokenRecord(created, secret, null, null, 0, bytes, Map.of(), false, null, false);
     }
 
     TokenRecord withClaim(String id, Claim claim) {
         Map<String, Claim> more = new LinkedHashMap<>(claims);
         more.put(id, claim);
-        return new TokenRecord(created, secret, completed, expired, size, bytes, more, deleted, refused);
+        return new TokenRecord(created, secret, completed, expired, size, bytes, more, deleted, refused, recreated);
     }
 
     /// Drops values that are registered, and claims that failed.
@@ -67,35 +69,48 @@ record TokenRecord(
                 left.put(id, claim);
             }
         });
-        return new TokenRecord(created, secret, completed, expired, size, bytes, left, deleted, refused);
+        return new TokenRecord(created, secret, completed, expired, size, bytes, left, deleted, refused, recreated);
     }
 
     TokenRecord withBytes(long bytes) {
-        return new TokenRecord(created, secret, completed, expired, size, bytes, claims, deleted, refused);
+        return new TokenRecord(created, secret, completed, expired, size, bytes, claims, deleted, refused, recreated);
     }
 
     TokenRecord withoutClaim(String id) {
         Map<String, Claim> less = new LinkedHashMap<>(claims);
         less.remove(id);
-        return new TokenRecord(created, secret, completed, expired, size, bytes, less, deleted, refused);
+        return new TokenRecord(created, secret, completed, expired, size, bytes, less, deleted, refused, recreated);
     }
 
     TokenRecord completedAt(@Nullable Instant when) {
-        return new TokenRecord(created, secret, when, expired, size, bytes, claims, deleted, refused);
+        return new TokenRecord(created, secret, when, expired, size, bytes, claims, deleted, refused, recreated);
     }
 
     TokenRecord expiredAt(Instant when, long asked, Map<String, Claim> registered) {
-        return new TokenRecord(created, secret, completed, when, asked, bytes, registered, deleted, refused);
+        return new TokenRecord(created, secret, completed, when, asked, bytes, registered, deleted, refused, recreated);
     }
 
     /// What remains of a deleted token. Earlier releases take it for an expired one.
     TokenRecord deletedAt(Instant when) {
         return new TokenRecord(
-                created, secret, completed, when, 0, MemoryEstimate.ofToken(0, Map.of()), Map.of(), true, null);
+                created,
+                secret,
+                completed,
+                when,
+                0,
+                MemoryEstimate.ofToken(0, Map.of()),
+                Map.of(),
+                true,
+                null,
+                recreated);
     }
 
     TokenRecord refusedAt(Instant when) {
-        return new TokenRecord(created, secret, completed, expired, size, bytes, claims, deleted, when);
+        return new TokenRecord(created, secret, completed, expired, size, bytes, claims, deleted, when, recreated);
+    }
+
+    TokenRecord asRecreated() {
+        return new TokenRecord(created, secret, completed, expired, size, bytes, claims, deleted, refused, true);
     }
 
     boolean isExpired() {

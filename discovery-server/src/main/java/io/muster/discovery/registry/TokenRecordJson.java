@@ -28,7 +28,8 @@ final class TokenRecordJson {
             @Nullable Long room,
             @Nullable Map<String, ClaimText> claims,
             @Nullable Boolean deleted,
-            @Nullable Long refused) {}
+            @Nullable Long refused,
+            @Nullable Boolean recreated) {}
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     private record ClaimText(long at, @Nullable String value) {}
@@ -48,7 +49,8 @@ final class TokenRecordJson {
                     tokenRecord.bytes(),
                     claims.isEmpty() ? null : claims,
                     tokenRecord.deleted() ? true : null,
-                    millis(tokenRecord.refused())));
+                    millis(tokenRecord.refused()),
+                    tokenRecord.recreated() ? true : null));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("a record that cannot be written", e);
         }
@@ -76,7 +78,8 @@ final class TokenRecordJson {
                 read.room() == null ? estimatedBytes(claims) : read.room(),
                 claims,
                 Boolean.TRUE.equals(read.deleted()),
-                moment(read.refused()));
+                moment(read.refused()),
+                Boolean.TRUE.equals(read.recreated()));
     }
 
     // For records without this member. Each value counts twice.

@@ -48,6 +48,30 @@ record TokenRecordStore(BlockingKeyspace keyspace) {
         };
     }
 
+    /// Replaces or creates the record that was read with a token, within the limits of the service.
+    ///
+    /// @return false when another change came first
+    boolean replace(TokenContents contents, TokenRecord after, RegistryUsage usage) throws RegistryUnavailable {
+        long more =
+                after.bytes() - contents.tokenRecord().map(TokenRecord::bytes).orElse(0L);
+        boolean isNew = contents.stored().isEmpty();
+        if (isNew) {
+            usage.addToken(more);
+        } else if (!usage.addBytes(more)) {
+            throw usage.full();
+        }
+        Versioned before = contents.stored().orElseGet(() -> new Versioned(after, 0));
+        if (replace(contents.token(), before, after)) {
+            return true;
+        }
+        if (isNew) {
+            usage.removeToken(more);
+        } else {
+            usage.addBytes(-more);
+        }
+        return false;
+    }
+
     void remove(Token token) throws RegistryUnavailable {
         keyspace.remove(token.recordKey());
     }

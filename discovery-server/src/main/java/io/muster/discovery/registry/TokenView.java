@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /// @param cluster the members that the running cluster has published
 /// @param created the time of creation, or of the first request
 /// @param end the planned time of expiry; empty for never, or after expiry
+/// @param opens the time until which a token with a chosen ID refuses registrations; empty if it does not
 public record TokenView(
         Token token,
         boolean secret,
@@ -25,7 +26,8 @@ public record TokenView(
         List<Member> surplus,
         Optional<PublishedCluster> cluster,
         Optional<Instant> created,
-        Optional<Instant> end) {
+        Optional<Instant> end,
+        Optional<Instant> opens) {
     public TokenView {
         members = List.copyOf(members);
         surplus = List.copyOf(surplus);

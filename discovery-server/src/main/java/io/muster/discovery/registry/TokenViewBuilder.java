@@ -13,8 +13,12 @@ import java.util.function.Function;
 final class TokenViewBuilder {
     private TokenViewBuilder() {}
 
+    /// @param opens the end of its hold
     static Optional<TokenView> of(
-            TokenContents contents, Function<String, Optional<BootReport>> reports, Registry.Settings settings) {
+            TokenContents contents,
+            Function<String, Optional<BootReport>> reports,
+            Registry.Settings settings,
+            Optional<Instant> opens) {
         Optional<TokenRecord> tokenRecord = contents.tokenRecord();
         Optional<Instant> expired = tokenRecord
                 .flatMap(known -> Optional.ofNullable(known.expired()))
@@ -44,7 +48,8 @@ final class TokenViewBuilder {
                 registered.subList(founders, registered.size()),
                 contents.published(),
                 tokenRecord.map(TokenRecord::created),
-                expired.isPresent() ? Optional.empty() : contents.end(settings.lifetimes())));
+                expired.isPresent() ? Optional.empty() : contents.end(settings.lifetimes()),
+                opens.filter(_ -> expired.isEmpty())));
     }
 
     private static TokenView.State state(TokenContents contents, Optional<Instant> expired) {

@@ -9,6 +9,7 @@ import io.muster.keyspace.Outcome;
 import io.muster.member.token.TokenKey;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
@@ -26,13 +27,15 @@ final class TokenWriter {
     private final TokenRecordStore records;
     private final Registry.Settings settings;
     private final RegistryUsage usage;
+    private final StorageUptime uptime;
     private final ClaimWriter claims;
 
-    TokenWriter(BlockingKeyspace keyspace, Registry.Settings settings, RegistryUsage usage) {
+    TokenWriter(BlockingKeyspace keyspace, Registry.Settings settings, RegistryUsage usage, StorageUptime uptime) {
         this.keyspace = keyspace;
         this.records = new TokenRecordStore(keyspace);
         this.settings = settings;
         this.usage = usage;
+        this.uptime = uptime;
         this.claims = new ClaimWriter(keyspace, settings, usage);
     }
 
@@ -47,11 +50,16 @@ final class TokenWriter {
         return locked(token, () -> applyLocked(command, change, token));
     }
 
-    private interface Change {
-        Outcome make() throws RegistryUnavailable;
+    /// Creates a token with a chosen ID, unless it exists.
+    Creation create(ChosenTokenWriter.Request request) throws RegistryUnavailable {
+        return locked(request.id(), () -> new ChosenTokenWriter(keyspace, settings, usage).write(request));
     }
 
-    private Outcome locked(Token token, Change change) throws RegistryUnavailable {
+    private interface Change<T> {
+        T make() throws RegistryUnavailable;
+    }
+
+    private <T> T locked(Token token, Change<T> change) throws RegistryUnavailable {
         ReentrantLock lock = locks[Math.floorMod(token.hashCode(), locks.length)];
         lock.lock();
         try {
@@ -97,6 +105,10 @@ final class TokenWriter {
                     }
                 }
                 case Decision.Register register -> {
+                    Optional<Failure> held = uptime.hold(contents, now).map(contents::held);
+                    if (held.isPresent()) {
+                        return held.get();
+                    }
                     TokenRecord after = withClaim(contents, register, now);
                     long more = after.bytes()
                             - contents.tokenRecord().map(TokenRecord::bytes).orElse(0L);

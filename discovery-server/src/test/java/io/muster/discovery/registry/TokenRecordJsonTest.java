@@ -1,6 +1,7 @@
 package io.muster.discovery.registry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.muster.discovery.registry.TokenRecord.Claim;
 import java.time.Instant;
@@ -17,6 +18,7 @@ class TokenRecordJsonTest {
                 TokenRecordJson.read("{\"created\":1,\"claims\":{\"a1\":{\"at\":2,\"value\":\"" + VALUE + "\"}}}");
 
         assertEquals(Map.of("a1", new Claim(Instant.ofEpochMilli(2), VALUE)), read.claims());
+        assertFalse(read.recreated());
         assertEquals(1024 + 256 + 2 * 2 + 2 * VALUE.length(), read.bytes());
     }
 

@@ -8,6 +8,7 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.wire.EventJson;
 import io.muster.keyspace.wire.MalformedBytesException;
 import io.muster.keyspace.wire.Reply;
+import io.muster.member.token.TokenHold;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +63,9 @@ public final class DiscoveryClient {
             return e.isLate() ? new DiscoveryAnswer.TimedOut(e.reason()) : new DiscoveryAnswer.Broken(e.reason());
         }
         if (answer.status() >= 500) {
-            return new DiscoveryAnswer.Broken("it answered " + answer.status());
+            return new DiscoveryAnswer.Broken(TokenHold.parse(new String(answer.body(), StandardCharsets.UTF_8))
+                    .map(TokenHold::explain)
+                    .orElse("it answered " + answer.status()));
         }
         if (answer.body().length == 0 && answer.status() < 300) {
             return new DiscoveryAnswer.Broken("it ended its answer before the first byte");

@@ -187,7 +187,7 @@ public final class GrpcTransport implements TokenTransport {
         return List.of(Code.INVALID_ARGUMENT, Code.PERMISSION_DENIED, Code.UNAUTHENTICATED, Code.UNIMPLEMENTED)
                         .contains(refusal.code())
                 ? new TokenReply.Refused(errors.rejected(refusal.text()))
-                : new TokenReply.Unavailable(refusal.text(), false);
+                : TokenReply.ofTemporary(refusal.text());
     }
 
     // No key here ends in the greatest byte, which UTF-8 does not have.

@@ -1,5 +1,8 @@
 package io.muster.keyspace.server.bootstrap;
 
+import io.muster.member.token.TokenHold;
+import java.time.Duration;
+
 /// The result of one request to a discovery token of either protocol.
 public sealed interface TokenReply {
 
@@ -17,8 +20,16 @@ public sealed interface TokenReply {
     /// A repetition would have the same result.
     record Refused(DiscoveryRefusal refusal) implements TokenReply {}
 
+    /// The service refuses registrations during a [TokenHold].
+    record Held(Duration remaining) implements TokenReply {}
+
     /// No response, or a server error. A registration may have been made nevertheless.
     ///
     /// @param silent whether the service received the first request of a listing, and did not respond in time
     record Unavailable(String reason, boolean silent) implements TokenReply {}
+
+    /// The reply for an error after which a client tries again.
+    static TokenReply ofTemporary(String reason) {
+        return TokenHold.parse(reason).<TokenReply>map(Held::new).orElseGet(() -> new Unavailable(reason, false));
+    }
 }

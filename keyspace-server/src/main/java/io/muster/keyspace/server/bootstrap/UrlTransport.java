@@ -112,7 +112,7 @@ public final class UrlTransport implements TokenTransport {
                                 ? errors.unknownToken(denied)
                                 : errors.rejected(denied));
             case DiscoveryAnswer.Foreign foreign -> new TokenReply.Refused(errors.badEndpoint(foreign.what()));
-            case DiscoveryAnswer.Missing missing -> new TokenReply.Unavailable(missing.reason(), false);
+            case DiscoveryAnswer.Missing missing -> TokenReply.ofTemporary(missing.reason());
             case DiscoveryAnswer.Done _ -> throw new IllegalArgumentException("a success is no failure");
         };
     }

@@ -55,7 +55,10 @@ final class RegistrationSteps {
         // The request of an earlier attempt may still arrive.
         boolean sentBefore = in.data().registrations().contains(self.hexId());
         TokenReply reply = in.need(new StartEffect.Register(self));
-        if (!sentBefore && (reply instanceof TokenReply.Exists || reply instanceof TokenReply.Refused)) {
+        if (!sentBefore
+                && (reply instanceof TokenReply.Exists
+                        || reply instanceof TokenReply.Refused
+                        || reply instanceof TokenReply.Held)) {
             var _ = in.need(new StartEffect.ForgetId(self.hexId()));
         }
         if (reply instanceof TokenReply.Exists) {

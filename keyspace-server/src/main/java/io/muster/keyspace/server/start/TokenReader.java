@@ -9,6 +9,7 @@ import io.muster.keyspace.server.bootstrap.TokenErrors;
 import io.muster.keyspace.server.bootstrap.TokenReply;
 import io.muster.keyspace.server.bootstrap.UrlErrors;
 import io.muster.member.cluster.InitialCluster;
+import io.muster.member.token.TokenHold;
 import io.muster.member.token.TokenRebuild;
 import java.time.Duration;
 import java.util.Optional;
@@ -154,6 +155,11 @@ final class TokenReader {
                                 + " If no cluster was ever formed, correct the token, or give all machines a new one",
                         UNKNOWN_PAUSE);
             case TokenReply.Refused(DiscoveryRefusal refusal) -> DiscoveryFailure.of(in, refusal);
+            case TokenReply.Held(Duration remaining) ->
+                new StartStep.Wait(
+                        WaitCause.Kind.TOKEN_HELD.cause(),
+                        "waiting for the discovery token: " + TokenHold.explain(remaining),
+                        Duration.ofSeconds(Math.clamp(remaining.toSeconds(), 1, UNKNOWN_PAUSE.toSeconds())));
             case TokenReply.Unavailable(String reason, boolean silent)
             when silent && !settings.expectsHealing() && !hasResponded(in.seen()) ->
                 DiscoveryFailure.of(in, new UrlErrors(spelling(settings)).noAnswer(reason));
@@ -166,7 +172,9 @@ final class TokenReader {
 
     // An error counts too: such a service is busy or restarting.
     private static boolean hasResponded(ClusterObservation seen) {
-        return seen.earlier(TokenReply.Listed.class).isPresent() || seen.waits(WaitCause.Kind.SERVICE_UNAVAILABLE) > 0;
+        return seen.earlier(TokenReply.Listed.class).isPresent()
+                || seen.waits(WaitCause.Kind.SERVICE_UNAVAILABLE) > 0
+                || seen.waits(WaitCause.Kind.TOKEN_HELD) > 0;
     }
 
     // As in etcd, the pauses are 2, 4, 8 ... 256 seconds, counted over the whole start.

@@ -9,6 +9,7 @@ public record WaitCause(Kind kind, long subject) {
         SERVICE_UNAVAILABLE(Volume.DISCOVERY),
         PUBLICATION_UNAVAILABLE(Volume.DISCOVERY),
         TOKEN_CHANGING(Volume.ONCE),
+        TOKEN_HELD(Volume.ONCE),
         TOKEN_OVERTAKEN(Volume.ONCE),
         TOKEN_UNKNOWN(Volume.WARNING),
         TOKEN_UNUSABLE(Volume.WARNING),

@@ -14,6 +14,7 @@ import io.muster.member.cluster.PeerProbe;
 import io.muster.member.cluster.TokenCredential;
 import io.muster.member.token.TokenFailure;
 import io.muster.member.token.TokenFailure.Kind;
+import io.muster.member.token.TokenHold;
 import io.muster.member.token.TokenKey;
 import io.muster.member.token.TokenService;
 import io.muster.member.token.TokenState;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,6 +44,7 @@ public final class AddressPublisher implements AutoCloseable {
     private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
     private static final Duration LEADERLESS_CHECK = Duration.ofSeconds(10);
     private static final Duration LEADER_CHECK = Duration.ofSeconds(20);
+    // TokenHold.LENGTH must outlast this.
     private static final Duration FOLLOWER_CHECK = Duration.ofMinutes(1);
     private static final Duration FULL_CHECK = Duration.ofMinutes(5);
     private static final Duration UNCHECKED_LIMIT = Duration.ofSeconds(10);
@@ -162,8 +165,9 @@ public final class AddressPublisher implements AutoCloseable {
         requested = null;
         running = true;
         beganAt = now;
-        boolean mayWrite = (own.role() != OwnCluster.Role.FOLLOWER || now - changedAt >= FOLLOWER_DELAY.toNanos())
-                && (request != null || now - writableAt >= 0);
+        boolean hasTurn = own.role() != OwnCluster.Role.FOLLOWER || now - changedAt >= FOLLOWER_DELAY.toNanos();
+        boolean paused = request == null && now - writableAt < 0;
+        Predicate<TokenState> mayWrite = state -> hasTurn && (!paused || endsPause(state));
         var _ = attempt(request == null ? settled : null, mayWrite)
                 .whenComplete((result, thrown) -> loop.execute(() -> {
                     ended(own, thrown == null ? result : Optional.empty(), thrown);
@@ -173,6 +177,11 @@ public final class AddressPublisher implements AutoCloseable {
                         request.complete(null);
                     }
                 }));
+    }
+
+    // Machines can bootstrap on such a token sooner than the pause ends.
+    private static boolean endsPause(TokenState state) {
+        return TokenHold.isMarked(state);
     }
 
     private void changed(OwnCluster own, long now) {
@@ -190,7 +199,7 @@ public final class AddressPublisher implements AutoCloseable {
         due = now + (own.hasLeader() ? 0 : LEADERLESS_DELAY.toNanos());
     }
 
-    private CompletableFuture<Optional<Settled>> attempt(@Nullable Settled last, boolean mayWrite) {
+    private CompletableFuture<Optional<Settled>> attempt(@Nullable Settled last, Predicate<TokenState> mayWrite) {
         long now = beganAt;
         Supplier<CompletableFuture<Optional<Settled>>> full =
                 () -> round.run(mayWrite).thenApply(found -> found.map(state -> new Settled(state, now)));

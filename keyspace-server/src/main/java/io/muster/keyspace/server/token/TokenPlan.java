@@ -11,6 +11,7 @@ import io.muster.member.token.Announcements;
 import io.muster.member.token.TokenClaim;
 import io.muster.member.token.TokenFailure;
 import io.muster.member.token.TokenFailure.Kind;
+import io.muster.member.token.TokenHold;
 import io.muster.member.token.TokenState;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import java.util.Optional;
 ///   one, and recreate a lost token: a full token only keeps machines from bootstrapping, addresses are only hints,
 ///   and the next leader corrects them. It claims a token that waits for members only if a member's ID is derived
 ///   from it, because the operator may have made it for a new cluster in place of one that has lost its quorum.
+///   It also claims one with a chosen ID, as [TokenHold] requires.
 ///
 /// @param token the text that the IDs of initial members are derived from
 record TokenPlan(OwnCluster own, TokenState state, String token) {
@@ -100,6 +102,7 @@ record TokenPlan(OwnCluster own, TokenState state, String token) {
         return own.canSign()
                 && (own.hasLeader()
                         || state.isLost()
+                        || mayBeRepeated()
                         || own.members().stream()
                                 .anyMatch(member -> member.id()
                                         == MemberIds.member(
@@ -107,6 +110,11 @@ record TokenPlan(OwnCluster own, TokenState state, String token) {
                                                         .sorted()
                                                         .toList(),
                                                 token)));
+    }
+
+    // A tool may have created it again, after the service had lost it.
+    private boolean mayBeRepeated() {
+        return TokenHold.isMarked(state);
     }
 
     // Each member removes its own entries once the publication has its address, and those of removed members.

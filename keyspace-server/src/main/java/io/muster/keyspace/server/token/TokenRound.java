@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +36,8 @@ record TokenRound(Member member, Setup setup, EventLoop loop) {
     // A claim or a publication, and an announcement.
     private static final int WRITES_MAX = 2;
 
-    /// Completes with the token once it is as it should be, or empty if that takes a write and `mayWrite` is false.
-    CompletableFuture<Optional<TokenState>> run(boolean mayWrite) {
+    /// Completes with the token once it is as it should be, or empty if that takes a write that `mayWrite` forbids.
+    CompletableFuture<Optional<TokenState>> run(Predicate<TokenState> mayWrite) {
         // The credential must exist before the quorum is lost, even if the service is down until then.
         CompletableFuture<Void> ready =
                 own().hasLeader() && !own().canSign() ? commit() : CompletableFuture.completedFuture(null);
@@ -60,7 +61,7 @@ record TokenRound(Member member, Setup setup, EventLoop loop) {
                 address.moved() || (leader == 0 && address.lacksPeers()));
     }
 
-    private CompletableFuture<Optional<TokenState>> read(boolean mayWrite, int writesLeft) {
+    private CompletableFuture<Optional<TokenState>> read(Predicate<TokenState> mayWrite, int writesLeft) {
         return then(setup.service().read(), state -> {
             TokenPlan plan = plan(state);
             member.hint("token", plan.hints());
@@ -68,7 +69,7 @@ record TokenRound(Member member, Setup setup, EventLoop loop) {
             if (step instanceof PublisherStep.Done) {
                 return CompletableFuture.completedFuture(Optional.of(state));
             }
-            if (!mayWrite) {
+            if (!mayWrite.test(state)) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
             if (writesLeft == 0) {
@@ -78,7 +79,7 @@ record TokenRound(Member member, Setup setup, EventLoop loop) {
             CompletableFuture<Void> written = publishes && plan.own().hasLeader()
                     ? then(commit().thenApply(_ -> state), same -> take(plan(same)))
                     : take(plan);
-            return then(written.thenApply(_ -> writesLeft - 1), left -> read(true, left));
+            return then(written.thenApply(_ -> writesLeft - 1), left -> read(_ -> true, left));
         });
     }
 

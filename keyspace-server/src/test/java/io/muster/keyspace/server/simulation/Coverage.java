@@ -17,6 +17,7 @@ final class Coverage {
         CLONE("clones"),
         SET_ASIDE("data directories set aside"),
         RECREATED_TOKEN("recreated tokens"),
+        HELD_REGISTRATION("registrations held back"),
         REPORTED_TOKEN("foreign tokens reported"),
         PROMISE("promises tested"),
         NO_PROMISE("examinations with findings"),

@@ -65,6 +65,8 @@ final class MachineFaults {
             case DISCOVERY_DOWN -> discovery.setDown(true);
             case DISCOVERY_UP -> discovery.setDown(false);
             case DISCOVERY_EMPTY -> discovery.empty();
+            case DELETE_TOKEN -> discovery.delete();
+            case REPEAT_TOKEN -> discovery.repeatCreation(machines.size());
             case DISCOVERY_BACKUP -> discovery.backUp();
             case DISCOVERY_RESTORE -> discovery.restore();
             case SEIZE_TOKEN -> discovery.seize();

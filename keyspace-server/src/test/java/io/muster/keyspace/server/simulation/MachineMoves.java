@@ -153,7 +153,11 @@ final class MachineMoves {
                     add(at, Kind.DISCOVERY_DOWN);
                     add(after(at), Kind.DISCOVERY_UP);
                 }
-                case 2, 3 -> add(at, Kind.DISCOVERY_EMPTY);
+                case 2 -> add(at, Kind.DISCOVERY_EMPTY);
+                case 3 -> {
+                    add(at, Kind.DISCOVERY_EMPTY);
+                    add(at, Kind.REPEAT_TOKEN);
+                }
                 case 4, 5 -> add(Math.max(at, after(saved)), Kind.DISCOVERY_RESTORE);
                 default -> add(at, Kind.SEIZE_TOKEN);
             }

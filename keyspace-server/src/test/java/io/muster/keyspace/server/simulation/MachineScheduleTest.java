@@ -22,6 +22,7 @@ class MachineScheduleTest {
         CLONE           | 0 machines 1 0; 3000 image 1; 3000 boot-image 1; 5000 write 2 0 8 0
         SET_ASIDE       | 0 machines 0 0; 3000 readd 1; 6000 write 2 0 8 0
         RECREATED_TOKEN | 0 machines 2 1; 3000 discovery-empty; 3000 destroy 1
+        HELD_REGISTRATION | 0 machines 1 1; 3000 power 3; 6000 discovery-empty; 6000 repeat-token; 6000 spare 0; 6000 spare 0; 6000 spare 0; 30000 start 3
         REPORTED_TOKEN  | 0 machines 1 0; 3000 seize-token
         PROMISE         | 0 machines 1 1; 4000 doctor 1 1
         NO_PROMISE      | 0 machines 1 1; 3000 refuse-tls 2; 3000 doctor 1 1

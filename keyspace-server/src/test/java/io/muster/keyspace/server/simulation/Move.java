@@ -85,6 +85,8 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         DISCOVERY_DOWN("the discovery service is down"),
         DISCOVERY_UP("the discovery service is up"),
         DISCOVERY_EMPTY("the discovery service loses its data"),
+        DELETE_TOKEN("the service's administrator deletes the token, and its cluster may not recreate it"),
+        REPEAT_TOKEN("a tool repeats the creation of the token under its ID"),
         DISCOVERY_BACKUP("the discovery service is backed up"),
         DISCOVERY_RESTORE("the discovery service is restored from its backup"),
         SEIZE_TOKEN("the discovery service loses its data, and another cluster takes the token"),

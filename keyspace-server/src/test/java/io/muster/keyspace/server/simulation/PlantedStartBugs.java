@@ -49,6 +49,18 @@ final class PlantedStartBugs {
                         Mutation.body("member.token.TokenRebuild", "register", PlantedStartBugs::completeWithEmptyList),
                         Mutation.body(START + "PublicationReply$Read", "of", PlantedStartBugs::returnNoPublication)),
                 bug(
+                        "unheld-token",
+                        "A token that was created again under its ID accepts registrations at once.",
+                        Mutation.returnsEmpty("member.token.TokenHold", "remaining")),
+                bug(
+                        "leaderless-token",
+                        "Without a leader, no member claims a token that was created again.",
+                        Mutation.returns(TOKEN + "TokenPlan", "mayBeRepeated", 0)),
+                bug(
+                        "paused-claim",
+                        "After refused claims, the cluster is too late for a token that was created again.",
+                        Mutation.returns(TOKEN + "AddressPublisher", "endsPause", 0)),
+                bug(
                         "stolen-token",
                         "The cluster publishes at the token of another.",
                         Mutation.returnsEmpty(TOKEN + "TokenPlan", "otherHolder")),

@@ -6,12 +6,14 @@ import io.muster.member.cluster.PublishedCluster;
 import io.muster.member.cluster.TokenCredential;
 import io.muster.member.token.PublicationRules;
 import io.muster.member.token.TokenFailure;
+import io.muster.member.token.TokenHold;
 import io.muster.member.token.TokenKey;
 import io.muster.member.token.TokenRebuild;
 import io.muster.member.token.TokenService;
 import io.muster.member.token.TokenState;
 import io.muster.member.token.TokenValue;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A discovery service with one token. As an etcd, it stores every write whose condition holds. As Muster's service,
-/// it also applies the [PublicationRules] of production, and carries out claims.
+/// it also applies the [PublicationRules] and the [TokenHold] of production, and carries out claims.
 final class SimulatedDiscovery {
     static final String URL = "https://discovery.example/token";
 
@@ -37,7 +39,9 @@ final class SimulatedDiscovery {
     private @Nullable List<TokenValue> backup;
     private long index;
     private long lastDeletion;
+    private long servedSinceNanos;
     private boolean down;
+    private boolean deleted;
     private boolean seized;
     private boolean lost;
     private boolean hasForgotten;
@@ -94,6 +98,9 @@ final class SimulatedDiscovery {
     }
 
     void setDown(boolean isDown) {
+        if (down) {
+            servedSinceNanos = world.timeline().nanos();
+        }
         down = isDown;
         wake(Optional.empty());
     }
@@ -108,6 +115,7 @@ final class SimulatedDiscovery {
             return;
         }
         TokenState before = state();
+        servedSinceNanos = world.timeline().nanos();
         keys.clear();
         saved.forEach(value -> keys.put(value.key(), value));
         // The service's index goes back too, so that an index no longer identifies a write.
@@ -115,7 +123,7 @@ final class SimulatedDiscovery {
         lastDeletion = 0;
         wake(Optional.empty());
         hasForgotten |= !state().equals(before);
-        if (!state().isFull() && !state().isLost() && !state().equals(before)) {
+        if (!state().isFull() && !state().isLost() && !TokenHold.isMarked(state()) && !state().equals(before)) {
             reopenedWith = state().registrations();
         }
         lost |= before.published().isPresent() && state().published().isEmpty();
@@ -127,8 +135,24 @@ final class SimulatedDiscovery {
         lastDeletion = 0;
         wake(Optional.empty());
         seized = false;
+        deleted = false;
         lost = true;
         hasForgotten = true;
+    }
+
+    /// Muster's service then refuses claims, until it loses its data.
+    void delete() {
+        empty();
+        deleted = hasRules;
+    }
+
+    /// As `/new/ID` of Muster's service, which changes no token that it knows.
+    void repeatCreation(int size) {
+        if (hasRules && !down && !deleted && keys.isEmpty()) {
+            servedSinceNanos = world.timeline().nanos();
+            put(TokenKey.CLUSTER, TokenHold.MARK);
+            put(TokenKey.SIZE, Integer.toString(size));
+        }
     }
 
     /// Fills the token with another cluster, whose members this world cannot reach.
@@ -228,6 +252,9 @@ final class SimulatedDiscovery {
         @Override
         public CompletableFuture<Boolean> claim(String text) {
             return send(() -> {
+                if (deleted) {
+                    throw new TokenFailure(TokenFailure.Kind.FORBIDDEN, "the administrator has deleted the token");
+                }
                 if (checked) {
                     require(new PublicationRules(state()).claim(text));
                     TokenRebuild.run(storage, state(), text).join();
@@ -256,8 +283,15 @@ final class SimulatedDiscovery {
             return rules.announce(text);
         }
         return key.isRegistration()
-                ? Optional.empty()
+                ? hold()
                 : Optional.of(new TokenFailure(TokenFailure.Kind.FORBIDDEN, key.name() + " cannot change"));
+    }
+
+    private Optional<TokenFailure> hold() {
+        Optional<Duration> remaining =
+                TokenHold.remaining(state(), Duration.ofNanos(world.timeline().nanos() - servedSinceNanos));
+        remaining.ifPresent(_ -> world.coverage().count(Coverage.Item.HELD_REGISTRATION));
+        return remaining.map(left -> new TokenFailure(TokenFailure.Kind.UNAVAILABLE, TokenHold.explain(left)));
     }
 
     private void written(TokenValue value) {

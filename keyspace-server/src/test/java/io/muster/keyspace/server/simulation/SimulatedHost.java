@@ -166,7 +166,7 @@ record SimulatedHost(Machines machines, SimulatedMachine machine, MachineProcess
         return switch (failure.kind()) {
             case OVERTAKEN -> new TokenReply.Exists();
             case UNKNOWN -> unknown();
-            case UNAVAILABLE, FORBIDDEN, UNSUPPORTED -> new TokenReply.Unavailable(failure.reason(), false);
+            case UNAVAILABLE, FORBIDDEN, UNSUPPORTED -> TokenReply.ofTemporary(failure.reason());
         };
     }
 

@@ -205,6 +205,8 @@ final class Simulation {
                     DISCOVERY_EMPTY,
                     DISCOVERY_BACKUP,
                     DISCOVERY_RESTORE,
+                    DELETE_TOKEN,
+                    REPEAT_TOKEN,
                     SEIZE_TOKEN,
                     DOCTOR -> world.tell("left out, because the schedule has no machines: " + move.text());
             case BLACKOUT -> {
