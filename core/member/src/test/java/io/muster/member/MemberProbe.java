@@ -38,6 +38,11 @@ public final class MemberProbe {
         return member.parts().members.propose(change, ReconfigCheck.NONE);
     }
 
+    /// Proposes a command without any check.
+    public static CompletableFuture<CommandOutcome> propose(Member member, Command command) {
+        return member.parts().keyspace.propose(command);
+    }
+
     /// Proposes an entry that no client waits for. Requests would share entries, which makes a long log costly.
     public static void append(Member member, long number) {
         member.engine().propose(Operation.Batch.of(0, number, List.of(new Command.Expire())), () -> {});

@@ -11,6 +11,8 @@ final class Coverage {
         BOOTSTRAP("bootstraps"),
         CRASH("crashes after a step"),
         REPLACEMENT("replacements"),
+        RETIREMENT("retirements"),
+        DEFERRED_HOOK("deferred hooks"),
         TAKEOVER("takeovers"),
         MOVE("corrected peer URLs"),
         ROLLBACK("rolled-back disks"),

@@ -59,6 +59,10 @@ final class MachineChecks {
     }
 
     boolean mayBeRemoved(long id) {
+        return mayBeReplaced(id) || machines.hooks().mayRemove(id);
+    }
+
+    boolean mayBeReplaced(long id) {
         return scripted.contains(id) || admissions.stream().anyMatch(admission -> admission.replaces() == id);
     }
 
@@ -158,6 +162,7 @@ final class MachineChecks {
             return;
         }
         serving.forEach(this::check);
+        machines.hooks().check();
         world.check();
         world.timeline().after(POLL_NANOS, this::watch);
     }
@@ -187,6 +192,7 @@ final class MachineChecks {
             if (removed.add(id)
                     && history.initialMembers().contains(id)
                     && !scripted.contains(id)
+                    && !machines.hooks().mayRemove(id)
                     && !removedFirst.contains(id)) {
                 requireSuccessor(id);
             }

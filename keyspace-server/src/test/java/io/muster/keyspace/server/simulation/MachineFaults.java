@@ -26,6 +26,7 @@ final class MachineFaults {
             Kind.ROLL_BACK,
             Kind.BOOT_IMAGE,
             Kind.READD,
+            Kind.HOOK,
             Kind.REFUSE_TLS,
             Kind.DOCTOR);
     private static final Set<Kind> OF_THE_NETWORK =
@@ -123,6 +124,7 @@ final class MachineFaults {
             }
             case BOOT_IMAGE -> machines.bootCopy(machine, imageOf(machine).orElseThrow());
             case READD -> ReaddScript.begin(world, machines, machine);
+            case HOOK -> machines.hooks().begin(machine, move.number(1));
             case REFUSE_TLS -> machines.refuseTls(machine.number());
             default -> new DoctorTrial(world, machines).testPromise(machine, move.number(1), lastNetworkFaultNanos);
         }
@@ -145,7 +147,18 @@ final class MachineFaults {
     }
 
     private boolean isPossible(SimulatedMachine machine, Move move) {
+        // These would put back a machine that is being terminated.
+        if (machines.hooks().hasRunOn(machine)
+                && Set.of(Kind.READD, Kind.ROLL_BACK, Kind.BOOT_IMAGE).contains(move.kind())) {
+            return false;
+        }
         return switch (move.kind()) {
+            case HOOK ->
+                machine.member().filter(SimulatedMember::hasLog).isPresent()
+                        && !machine.isScripted()
+                        && !machines.hooks().hasRunOn(machine);
+            // A retirement would be a second loss.
+            case DOCTOR -> !machines.hooks().isPending();
             case DESTROY -> keepsQuorumWithout(machine);
             case READD ->
                 machine.member().filter(SimulatedMember::hasLog).isPresent()

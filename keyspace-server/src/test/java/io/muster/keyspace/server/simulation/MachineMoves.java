@@ -50,6 +50,9 @@ final class MachineMoves {
             all.add(at, Kind.REFUSE_TLS, all.machine());
             all.add(all.after(at), Kind.HEAL);
         }
+        if (random.nextInt(3) == 0) {
+            all.retireMachines();
+        }
         return all.moves;
     }
 
@@ -98,6 +101,29 @@ final class MachineMoves {
                     add(at, Kind.ISOLATE, one, random.nextInt(2));
                     add(until, Kind.HEAL);
                 }
+            }
+        }
+    }
+
+    // Hooks, often at the same time, with a failure of the leader or another machine around them.
+    private void retireMachines() {
+        long together = moment();
+        for (int i = 1 + random.nextInt(size); i > 0; i--) {
+            long at = random.nextInt(3) == 0 ? moment() : together;
+            add(
+                    at,
+                    Kind.HOOK,
+                    random.nextInt(4) == 0 ? Move.LEADER : machine(),
+                    random.nextInt(1 + random.nextInt(1_000)));
+            long near = at - 200 + random.nextLong(1_200);
+            switch (random.nextInt(6)) {
+                case 0 -> restart(near, after(near), Kind.POWER, machine());
+                case 1 -> add(near, Kind.PAUSE, Move.LEADER, 1 + random.nextInt(3_000));
+                case 2 -> {
+                    add(near, Kind.ISOLATE, Move.LEADER, 0);
+                    add(after(near), Kind.HEAL);
+                }
+                default -> spare(random.nextBoolean() ? early() : after(at), 0);
             }
         }
     }

@@ -26,6 +26,7 @@ final class Machines {
     private final boolean secret;
     private final SimulatedDiscovery discovery;
     private final MachineChecks checks;
+    private final TerminationHooks hooks;
     private final List<SimulatedMachine> originals = new ArrayList<>();
     private final List<SimulatedMachine> copies = new ArrayList<>();
     private final Set<Long> refusedByTls = new HashSet<>();
@@ -44,6 +45,7 @@ final class Machines {
         this.source = source;
         this.secret = secret;
         this.discovery = new SimulatedDiscovery(world, size, source == Source.TOKEN_AT_MUSTER);
+        this.hooks = new TerminationHooks(world, this);
         this.checks = new MachineChecks(world, this);
         IntStream.range(0, size).forEach(_ -> add());
     }
@@ -84,6 +86,10 @@ final class Machines {
 
     MachineChecks checks() {
         return checks;
+    }
+
+    TerminationHooks hooks() {
+        return hooks;
     }
 
     /// All but the copies, including the lost ones.

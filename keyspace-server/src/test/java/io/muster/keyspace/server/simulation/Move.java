@@ -81,6 +81,7 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         ROLL_BACK("machine %d is switched off and rolled back to its image"),
         BOOT_IMAGE("the image of machine %d boots on another machine"),
         READD("a script removes the member on machine %d, adds it again and restarts it"),
+        HOOK("machine %d runs the termination hook, with a drain of %d ms"),
         REFUSE_TLS("the certificate of machine %d is refused"),
         DISCOVERY_DOWN("the discovery service is down"),
         DISCOVERY_UP("the discovery service is up"),

@@ -23,6 +23,14 @@ final class PlantedHealingBugs {
                         "A removal is acknowledged while the Raft group still needs the member.",
                         Mutation.returns("member.membership.PendingGroupChanges", "isRemoval", 0)),
                 bug(
+                        "hook-beside-outage",
+                        "A machine retires while another voter is down.",
+                        Mutation.returnsEmpty("member.cluster.RetireRules", "unavailable")),
+                bug(
+                        "second-hook",
+                        "A machine retires before the successor of another one votes.",
+                        Mutation.returnsEmpty("member.cluster.RetireRules", "vacancy")),
+                bug(
                         "imagined-absence",
                         "The leader takes members that respond for absent.",
                         Mutation.returns("member.membership.Absences", "isUnreachable", 1)));
