@@ -130,7 +130,11 @@ abstract class AdmissionFixture {
                 .toList();
         assertEquals(ports.keySet(), all.stream().map(DeclaredRoute::port).collect(Collectors.toSet()));
         http = all.stream().filter(each -> !each.port().equals("grpc")).toList();
-        grpc = all.stream().filter(each -> each.port().equals("grpc")).toList();
+        // The proxy declares the member's methods again.
+        grpc = all.stream()
+                .filter(each -> each.port().equals("grpc"))
+                .distinct()
+                .toList();
     }
 
     @AfterEach

@@ -125,7 +125,8 @@ class AdmissionIT extends AdmissionFixture {
                 Set.of(
                         "/etcdserverpb.Cluster/MemberList",
                         "/grpc.health.v1.Health/Check",
-                        "/grpc.health.v1.Health/Watch"),
+                        "/grpc.health.v1.Health/Watch",
+                        "/muster.Proxy/CheckClient"),
                 served);
         for (DeclaredRoute each : http) {
             if (each.isV3Page()) {

@@ -98,7 +98,7 @@ final class EndpointCommands {
         } catch (CallFailure e) {
             if (e.lacksV3()) {
                 // A read-only proxy does not forward the call, but /health covers the alarms.
-                requireNo(HttpStatus.instead(e, run, List.of(endpoint), HttpStatus::health));
+                requireNo(HttpStatus.instead(e, run, List.of(endpoint), HttpStatus::healthNow));
             } else if (!e.deniesAccess()) {
                 requireNo("Unable to fetch the alarm list");
             }

@@ -53,6 +53,11 @@ record HttpStatus(Cluster cluster, Duration timeout) {
         return HealthJson.read(response.body()) ? "" : response.text().strip();
     }
 
+    /// The same for a member that has just responded, so that there is no start to wait for.
+    String healthNow() throws CommandFailure, InterruptedException {
+        return new HttpStatus(cluster, Duration.ZERO).health();
+    }
+
     MemberListResponse members(boolean withHeader) throws CommandFailure, InterruptedException {
         HttpResponse response = get("/v2/members");
         var list = MemberListResponse.newBuilder();

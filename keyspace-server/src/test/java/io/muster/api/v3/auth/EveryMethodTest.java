@@ -22,6 +22,7 @@ import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Policy;
 import io.muster.api.v3.call.V3Reply;
+import io.muster.grpc.V3MethodTable;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.AuthDisableRequest;
@@ -143,6 +144,14 @@ class EveryMethodTest {
             keepAlive.request(renewal);
             assertEquals(Optional.of(USER_EMPTY), keepAlive.awaitEnd());
         }
+    }
+
+    @Test
+    void proxiesKnowEveryMethodAndItsKind() {
+        assertEquals(V3MethodTable.names(), methods().map(V3Method::name).collect(Collectors.toSet()));
+        methods()
+                .forEach(method -> assertEquals(
+                        method instanceof V3Method.Unary, V3MethodTable.isUnary(method.name()), method.name()));
     }
 
     @Test

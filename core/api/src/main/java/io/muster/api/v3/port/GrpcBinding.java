@@ -58,7 +58,7 @@ final class GrpcBinding {
         calls.methods().forEach(method -> offer(method, calls, services));
         return services.single(
                 new Method<>(GrpcListener.CHECK_CLIENT, Empty.getDefaultInstance(), Empty.getDefaultInstance()),
-                Audience.ANYONE,
+                Audience.V3_USERS,
                 (request, _) -> CompletableFuture.completedFuture(GrpcReply.of(request)));
     }
 
