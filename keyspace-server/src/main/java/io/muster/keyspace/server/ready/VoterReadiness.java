@@ -67,7 +67,7 @@ public final class VoterReadiness implements Supplier<Optional<String>> {
                 .count();
         Optional<String> obstacle = new Standing(
                         !member.lacksLog(),
-                        voters.contains(member.id()),
+                        voters.contains(member.id()) && !member.isRemoved(),
                         isNew,
                         voters.size(),
                         (int) reached,

@@ -25,12 +25,34 @@ record DoctorTrial(World world, Machines machines) {
 
     /// Destroys a voter if there are no problems. The cluster must then serve, and replace it.
     void testPromise(SimulatedMachine examined, int voter, long lastNetworkFaultNanos) {
+        if (!loseVoter(examined, voter, lastNetworkFaultNanos).isEmpty()) {
+            expectWrite();
+            new HealingWait(world, machines).asPromised();
+        }
+    }
+
+    /// Like an autoscaling group, destroys a second voter as soon as the successor of the first is ready.
+    void testRollingUpdate(SimulatedMachine examined, int voter, long lastNetworkFaultNanos) {
+        List<Long> others = loseVoter(examined, voter, lastNetworkFaultNanos);
+        if (others.isEmpty() || !machines.bootSpare(0)) {
+            return;
+        }
+        machines.checks().readiness().await(machines.all().getLast());
+        long next = others.get(voter % others.size());
+        world.tell("the new machine is ready, so member " + next + " is destroyed");
+        world.coverage().count(Item.ROLLING_UPDATE);
+        machines.holding(next).ifPresent(SimulatedMachine::destroy);
+        expectWrite();
+    }
+
+    // Returns the remaining voters; none if doctor gives no promise.
+    private List<Long> loseVoter(SimulatedMachine examined, int voter, long lastNetworkFaultNanos) {
         world.runUntil(lastNetworkFaultNanos + NOTICE_NANOS);
         // Any further fault would be a second loss.
         machines.all().forEach(machine -> machine.crashAfter(0));
         Optional<Examination> examination = examined.member().flatMap(this::examine);
         if (examination.isEmpty() || machines.all().stream().anyMatch(SimulatedMachine::isScripted)) {
-            return;
+            return List.of();
         }
         if (!examination.get().givesPromise()) {
             world.tell("doctor finds "
@@ -38,7 +60,7 @@ record DoctorTrial(World world, Machines machines) {
                             .map(Problem::problem)
                             .toList());
             world.coverage().count(Item.NO_PROMISE);
-            return;
+            return List.of();
         }
         List<Long> voters = examination.get().voters().stream().sorted().toList();
         long lost = voters.get(voter % voters.size());
@@ -46,8 +68,7 @@ record DoctorTrial(World world, Machines machines) {
         world.coverage().count(Item.PROMISE);
         machines.copies().forEach(SimulatedMachine::destroy);
         machines.holding(lost).ifPresent(SimulatedMachine::destroy);
-        expectWrite();
-        new HealingWait(world, machines).asPromised();
+        return voters.stream().filter(id -> id != lost).toList();
     }
 
     /// While another cluster holds the token, a cluster with a leader must report that by itself.

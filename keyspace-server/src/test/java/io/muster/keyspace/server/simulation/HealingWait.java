@@ -34,6 +34,7 @@ record HealingWait(World world, Machines machines) {
             step(begin, "the cluster has not healed");
         }
         world.coverage().count(Item.HEALED);
+        machines.history().ifPresent(machines.checks().readiness()::awaitAll);
         return machines.history();
     }
 

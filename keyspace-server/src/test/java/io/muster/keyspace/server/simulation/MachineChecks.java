@@ -30,6 +30,7 @@ final class MachineChecks {
     private final World world;
     private final Machines machines;
     private final ReopenedToken reopened;
+    private final ReadinessChecks readiness;
     private final Map<Long, Long> applied = new HashMap<>();
     // By member: when it has made progress while the network was whole.
     private final Map<Long, NavigableSet<Long>> progress = new HashMap<>();
@@ -47,7 +48,12 @@ final class MachineChecks {
         this.world = world;
         this.machines = machines;
         this.reopened = new ReopenedToken(world, machines);
+        this.readiness = new ReadinessChecks(world, machines);
         world.timeline().after(POLL_NANOS, this::watch);
+    }
+
+    ReadinessChecks readiness() {
+        return readiness;
     }
 
     void networkIsCut(boolean isCut) {
@@ -163,6 +169,7 @@ final class MachineChecks {
         }
         serving.forEach(this::check);
         machines.hooks().check();
+        serving.forEach(readiness::poll);
         world.check();
         world.timeline().after(POLL_NANOS, this::watch);
     }

@@ -28,6 +28,7 @@ final class MachineFaults {
             Kind.READD,
             Kind.HOOK,
             Kind.REFUSE_TLS,
+            Kind.ROLL,
             Kind.DOCTOR);
     private static final Set<Kind> OF_THE_NETWORK =
             Set.of(Kind.CUT, Kind.ISOLATE, Kind.CLOSE_PORT, Kind.BLOCK_DIALLING, Kind.REFUSE_TLS);
@@ -126,6 +127,8 @@ final class MachineFaults {
             case READD -> ReaddScript.begin(world, machines, machine);
             case HOOK -> machines.hooks().begin(machine, move.number(1));
             case REFUSE_TLS -> machines.refuseTls(machine.number());
+            case ROLL ->
+                new DoctorTrial(world, machines).testRollingUpdate(machine, move.number(1), lastNetworkFaultNanos);
             default -> new DoctorTrial(world, machines).testPromise(machine, move.number(1), lastNetworkFaultNanos);
         }
     }
@@ -173,6 +176,8 @@ final class MachineFaults {
             case ROLL_BACK ->
                 imageOf(machine).filter(image -> mayRollBack(machine, image)).isPresent();
             case BOOT_IMAGE -> imageOf(machine).isPresent() && networkIsWhole && respondsAtListedUrl(machine);
+            // The promise of doctor does not cover the links of a spare.
+            case ROLL -> networkIsWhole && !machines.hooks().isPending();
             default -> true;
         };
     }

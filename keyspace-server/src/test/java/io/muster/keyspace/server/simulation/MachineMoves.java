@@ -196,7 +196,7 @@ final class MachineMoves {
 
     private void examine() {
         for (int i = 1 + random.nextInt(2); i > 0; i--) {
-            add(after(moment()), Kind.DOCTOR, machine(), random.nextInt(size));
+            add(after(moment()), i == 1 ? Kind.DOCTOR : Kind.ROLL, machine(), random.nextInt(size));
         }
     }
 

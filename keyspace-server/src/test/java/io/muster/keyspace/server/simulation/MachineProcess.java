@@ -6,6 +6,7 @@ import io.muster.host.loop.SimulatedProcess;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
+import io.muster.keyspace.server.ready.VoterReadiness;
 import io.muster.keyspace.server.start.AgreementReply;
 import io.muster.keyspace.server.start.StartLoop;
 import io.muster.keyspace.server.start.StartSettings;
@@ -55,6 +56,8 @@ final class MachineProcess {
     private final NavigableSet<String> callers = new TreeSet<>();
     private AgreementReply.@Nullable Waiting announced;
     private @Nullable Serving serving;
+    private boolean proxy;
+    private boolean joined;
     private int removalStatus = StartStep.Refuse.FINAL;
 
     private record Serving(Member member, Membership membership, JoinDesk desk) {}
@@ -80,6 +83,19 @@ final class MachineProcess {
         return removalStatus;
     }
 
+    boolean isProxy() {
+        return proxy;
+    }
+
+    /// Whether `--join auto` has added its member in this run.
+    boolean hasJoined() {
+        return joined;
+    }
+
+    Optional<Member> member() {
+        return Optional.ofNullable(serving).map(Serving::member);
+    }
+
     void start() {
         // A member must not start within a task of an event loop.
         var _ = loop.run()
@@ -102,9 +118,14 @@ final class MachineProcess {
                 removalStatus = status;
                 serve(membership);
             }
-            case StartStep.NewMember member -> serve(member.membership());
+            case StartStep.NewMember member -> {
+                proxy = false;
+                joined = member instanceof StartStep.Join && settings.join() instanceof StartSettings.Joining.Auto;
+                serve(member.membership());
+            }
             case StartStep.Proxy(List<String> peerUrls, boolean standsBy) -> {
                 machine.report("is a proxy");
+                proxy = true;
                 machine.files().proxy = true;
                 if (standsBy) {
                     start();
@@ -121,6 +142,7 @@ final class MachineProcess {
             serving = new Serving(member, membership, new JoinDesk(member, scheduler, admission -> machines.checks()
                     .admits(member, admission)));
             member.report(() -> facts().with(member));
+            var _ = VoterReadiness.attachTo(member, joined);
             if (settings.source() instanceof ClusterSource.Listed(InitialCluster listed, Optional<String> _)) {
                 followList(member, listed);
             } else {

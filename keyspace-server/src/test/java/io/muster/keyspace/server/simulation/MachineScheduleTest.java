@@ -25,6 +25,9 @@ class MachineScheduleTest {
         HELD_REGISTRATION | 0 machines 1 1; 3000 power 3; 6000 discovery-empty; 6000 repeat-token; 6000 spare 0; 6000 spare 0; 6000 spare 0; 30000 start 3
         REPORTED_TOKEN  | 0 machines 1 0; 3000 seize-token
         PROMISE         | 0 machines 1 1; 4000 doctor 1 1
+        READY_SPARE     | 0 machines 1 0; 3000 spare 0; 6000 destroy 2
+        READY_MEMBER    | 0 machines 0 1; 3000 destroy 2
+        ROLLING_UPDATE  | 0 machines 1 1; 4000 roll 1 1
         NO_PROMISE      | 0 machines 1 1; 3000 refuse-tls 2; 3000 doctor 1 1
         """)
     void aFaultTakesEffectAndTheClusterHeals(Item expected, String moves) {

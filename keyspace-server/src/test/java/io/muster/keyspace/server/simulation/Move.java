@@ -92,6 +92,7 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         DISCOVERY_RESTORE("the discovery service is restored from its backup"),
         SEIZE_TOKEN("the discovery service loses its data, and another cluster takes the token"),
         DOCTOR("doctor examines machine %d, and if it finds no problems, voter number %d is lost"),
+        ROLL("as for doctor at machine %d, voter number %d is lost, and another once a new machine is ready"),
         LAG("each task for v3 takes up to %d ms"),
         LATENCY("each message takes up to %d ms"),
         FORCE("each force takes up to %d ms");

@@ -15,6 +15,14 @@ final class PlantedHealingBugs {
                         "A successor gets its vote while its predecessor is still a voter.",
                         Mutation.returns("member.membership.Succession", "holdsBack", 0)),
                 bug(
+                        "hasty-spare",
+                        "A spare is ready although a voter is missing.",
+                        Mutation.returnsEmpty("keyspace.server.ready.SpareReadiness", "obstacle")),
+                bug(
+                        "hasty-newcomer",
+                        "A new member is ready before it votes.",
+                        Mutation.returnsEmpty("keyspace.server.ready.VoterReadiness", "get")),
+                bug(
                         "early-removal",
                         "A member is removed before its successor has caught up.",
                         Mutation.returns("member.membership.Succession", "isReady", 1)),
