@@ -10,8 +10,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.muster.common.cluster.Feature;
 import io.muster.discovery.LocalNodes.Place;
+import io.muster.grpc.client.V3Channel;
+import io.muster.grpc.client.V3Channel.Reply;
+import io.muster.grpc.v3.PutRequest;
+import io.muster.grpc.v3.WatchCreateRequest;
+import io.muster.grpc.v3.WatchRequest;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.MembershipOutcome;
 import io.muster.keyspace.membership.MemberChange;
@@ -72,8 +78,22 @@ class SelfHealingTest {
                 nodes.run(spare, token, AUTO, "--join-replace-after=10s").get());
         assertEquals(201, put(spare, "before"));
 
-        members.getLast().close();
-        awaitVoters(members.getFirst(), "a", "b", "spare");
+        var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"));
+        try (V3Channel grpc = V3Channel.plain(spare.clientUrl(), LIMIT);
+                V3Channel.Call watch = grpc.open(
+                        WatchRequest.newBuilder().setCreateRequest(create).build())) {
+            assertInstanceOf(Reply.Response.class, watch.next(LIMIT).orElseThrow());
+
+            members.getLast().close();
+            awaitVoters(members.getFirst(), "a", "b", "spare");
+
+            assertEquals(
+                    "UNAVAILABLE",
+                    assertInstanceOf(Reply.Status.class, watch.next(LIMIT).orElseThrow())
+                            .code());
+            var write = PutRequest.newBuilder().setKey(create.getKey()).build();
+            Eventually.await("a v3 write", LIMIT, () -> grpc.call(write).get(), Reply.Response.class::isInstance);
+        }
 
         assertEquals(200, put(spare, "before"));
         assertFalse(Files.exists(spare.dataDir().resolve("proxy")));
