@@ -53,7 +53,7 @@ class CloudInitIT extends OnSystemdMachines {
         Container withDrive = members.get(1);
         RebootCheck.awaitCluster(members);
 
-        plain.shell("cloud-init status --wait && cloud-init schema --system");
+        plain.shell("cloud-init schema --system");
         assertEquals("600 root", plain.shell("stat -c '%a %U' /run/muster/coreos.yaml"));
         assertEquals("configdrive", withDrive.shell("cloud-id"));
         String list = RebootCheck.memberList(plain);

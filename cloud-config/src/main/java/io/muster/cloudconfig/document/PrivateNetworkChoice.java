@@ -1,7 +1,5 @@
 package io.muster.cloudconfig.document;
 
-import java.net.Inet4Address;
-import java.nio.ByteBuffer;
 import java.util.stream.Stream;
 
 /// The value of `coreos.private-network`: subnets or interfaces, one of which has the address for `$private_ipv4`.
@@ -42,8 +40,7 @@ public record PrivateNetworkChoice(String text) {
     }
 
     private static long number(String address) {
-        return Integer.toUnsignedLong(
-                ByteBuffer.wrap(Inet4Address.ofLiteral(address).getAddress()).getInt());
+        return Stream.of(address.split("\\.", -1)).mapToLong(Long::parseLong).reduce(0, (high, low) -> high << 8 | low);
     }
 
     @Override
