@@ -52,17 +52,35 @@ check() {
 has_none_of() { [ -z "$(field pods '{.items[*].metadata.uid}' | grep -F "$1")" ]; }
 
 # kubectl's own wait can hang when a pod of the same name follows at once.
-delete_pods() {
+# $1: an option of kubectl delete
+delete_pods_by() {
     local old
-    old=$(kubectl get pods "$@" --no-headers -o custom-columns=:metadata.uid)
+    old=$(kubectl get pods "${@:2}" --no-headers -o custom-columns=:metadata.uid)
     quietly kubectl delete pods --wait=false "$@"
     await has_none_of "$old"
 }
+delete_pods() { delete_pods_by --now=false "$@"; }
 
 lose_volumes() {
     quietly kubectl delete pvc --wait=false "${@/#/data-}"
     delete_pods "$@"
 }
+
+# Pods that stop in order would keep the quorum.
+lose_volumes_at_once() {
+    quietly kubectl delete pvc --wait=false "${@/#/data-}"
+    delete_pods_by --now "$@"
+}
+
+pid_of() {
+    local pid
+    for pid in $(pgrep --uid 10000 --exact etcd); do ! grep -qz "^ETCD_NAME=$1$" "/proc/$pid/environ" || echo "$pid"; done
+}
+
+secrets() { kubectl get secret muster app-etcd -o 'jsonpath={.items[*].metadata.uid} {.items[*].data}'; }
+
+# As Argo CD does it, without Helm's view of the cluster.
+sync() { helm template muster $chart --values values.yaml "$@" | quietly kubectl apply -f -; }
 
 set_maintenance() {
     upgrade --set "maintenance=$1"
@@ -74,12 +92,14 @@ quietly kubectl create -f - <<<'{"apiVersion": "v1", "kind": "PersistentVolumeCl
     "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}'
 cat >values.yaml <<END
 javaOptions: -XX:TieredStopAtLevel=1
+tls: {certificates: [{name: app, secret: app-etcd}]}
 backup: {url: /backup}
 extraVolumes: [{name: backup, persistentVolumeClaim: {claimName: backup}}]
 extraVolumeMounts: [{name: backup, mountPath: /backup}]
 END
 quietly helm install muster $chart --values values.yaml
 quietly timeout 600 bash -ec "$(helm get notes muster | grep '^  ')"
+await secrets
 for file in ca.crt tls.crt tls.key; do field secret/app-etcd "{.data.${file/./\\.}}" | base64 -d >$file; done
 touch acknowledged
 write &
@@ -94,6 +114,17 @@ check 3 "a pod with a new IP address"
 
 upgrade --set image.tag=next
 check 3 "a rolling upgrade"
+
+# The first pod cannot return, as on a full node. Kubernetes deletes the last one all the same.
+quietly kubectl cordon node
+delete_pods muster-0
+upgrade --set image.tag=mistyped
+await has_logged muster-2 'not stopping yet: the quorum needs this member while .muster-0.'
+await has_written $(($(wc -l <acknowledged) + 20))
+[ -n "$(pid_of muster-2)" ]
+upgrade --set image.tag=next,podAnnotations.corrected=image
+quietly kubectl uncordon node
+check 3 "an upgrade with a mistyped image while a pod is down"
 
 quietly kubectl scale statefulset/muster --replicas=0
 await has_no_pods
@@ -119,7 +150,7 @@ check 3 "1 to 3 replicas, on the volumes of removed members"
 kubectl exec muster-2 -- sh -c 'test -d /var/lib/etcd/data/removed/member'
 
 # As on a failed node, the member does not learn of its removal.
-pid=$(for each in $(pgrep --uid 10000 --exact etcd); do ! grep -qz '^ETCD_NAME=muster-2$' "/proc/$each/environ" || echo "$each"; done)
+pid=$(pid_of muster-2)
 kill -STOP "$pid"
 upgrade --set replicas=2
 await has_members 2
@@ -135,7 +166,7 @@ check 1 "3 to 1 replica, while that one loses its volume"
 upgrade --set replicas=3
 check 3 "1 to 3 replicas again"
 
-lose_volumes muster-0 muster-1
+lose_volumes_at_once muster-0 muster-1
 await has_logged muster-0 'waiting to join: .*https://muster-2'
 await has_logged muster-1 'waiting to join: .*https://muster-2'
 # The survivor may lack the writes that only the other two had acknowledged.
@@ -148,7 +179,7 @@ await kubectl exec muster-2 -- etcdctl recover --data-dir /var/lib/etcd/data --y
 set_maintenance false
 check 3 "two lost volumes, and the manual's recovery"
 
-lose_volumes muster-0 muster-1 muster-2
+lose_volumes_at_once muster-0 muster-1 muster-2
 quietly kubectl delete configmap muster
 upgrade
 delete_pods muster-0 muster-1 muster-2
@@ -160,7 +191,20 @@ await kubectl exec muster-0 -- sh -c 'etcdctl backup restore --backup-url "$ETCD
 set_maintenance false
 check 3 "three lost volumes and a lost ConfigMap, and a restore of the backup"
 
+before=$(secrets)
 quietly helm uninstall muster
+await has_no_pods
+sync
+check 3 "an installation by kubectl apply, on the same volumes"
+record=$(field configmap/muster '{.data.cluster}')
+[ -n "$record" ]
+sync
+[ "$(field configmap/muster '{.data.cluster}')" = "$record" ]
+sync --set image.tag=next
+check 3 "two syncs by kubectl apply, the second with an upgrade"
+[ "$(secrets)" = "$before" ]
+
+helm template muster $chart --values values.yaml | quietly kubectl delete -f -
 await has_no_pods
 quietly kubectl delete pvc data-muster-0
 quietly kubectl create secret generic own --from-file=cluster-secret=<(field secret/muster '{.data.cluster-secret}' | base64 -d)

@@ -14,8 +14,15 @@ compat: "3.5"
 tls:
   # false serves plain HTTP, open to every pod. It cannot be changed later.
   enabled: true
-  # A Secret whose key cluster-secret has the output of etcdctl secret new. By default, the chart generates one.
+  # A Secret whose key cluster-secret has the output of etcdctl secret new. By default, the first pod creates one.
   existingSecret: ""
+  # Client certificates for applications. The members write each to a Secret in this namespace, and renew it.
+  #   - name: app          # the CN, which is the user if you enable authentication
+  #     secret: app-etcd   # gets ca.crt, tls.crt and tls.key
+  #     days: 365          # optional; it is renewed after a third of that
+  certificates: []
+  # Further DNS names and IP addresses in the members' certificates, such as those of a load balancer.
+  extraHosts: []
 
 # Only for plain HTTP with authentication: a Secret whose key join-user has root:PASSWORD.
 joinUserSecret: ""
@@ -49,7 +56,10 @@ podSecurityContext:
   fsGroupChangePolicy: OnRootMismatch
   runAsNonRoot: true
   seccompProfile: {type: RuntimeDefault}
+# It cannot be changed once the cluster has formed.
 clusterDomain: cluster.local
+# How long a deleted pod may stay while the quorum needs it. Otherwise, it stops within seconds.
+terminationGracePeriodSeconds: 604800
 
 # Further flags of etcd, such as --auto-compaction-retention=1h.
 extraArgs: []

@@ -24,17 +24,7 @@ labels:
 {{ include "muster.scheme" . }}://$(ETCD_NAME).{{ include "muster.name" . }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
-{{/*
-As etcdctl secret new: 32 random bytes and 4 of their SHA-256, in base32. Templates cannot turn the checksum's
-hexadecimal digits into bytes, so the last 6 bytes are encoded as a number.
-*/}}
-{{- define "muster.newSecret" -}}
-{{- $key := randBytes 32 | b64dec }}
-{{- $rest := printf "0x%x%s" (substr 30 32 $key) (sha256sum $key | trunc 8) | int64 | mul 4 }}
-{{- $digits := "" }}
-{{- range until 10 }}
-{{- $digits = print (index (splitList "" "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567") (mod $rest 32)) $digits }}
-{{- $rest = div $rest 32 }}
-{{- end -}}
-MUSTER1-{{ substr 0 30 $key | b32enc }}{{ $digits }}
+{{/* The name of the Secret that the first pod creates; empty if it creates none. */}}
+{{- define "muster.generatedSecret" -}}
+{{ if and .Values.tls.enabled (not .Values.tls.existingSecret) }}{{ include "muster.name" . }}{{ end }}
 {{- end }}

@@ -5,6 +5,16 @@
 {{- if and .Values.tls.existingSecret (not .Values.tls.enabled) }}
 {{- fail "tls.existingSecret contradicts tls.enabled=false; remove one of them" }}
 {{- end }}
+{{- if and (or .Values.tls.certificates .Values.tls.extraHosts) (not .Values.tls.enabled) }}
+{{- fail "tls.certificates and tls.extraHosts contradict tls.enabled=false; remove them" }}
+{{- end }}
+{{- $secrets := list $name .Values.tls.existingSecret .Values.backup.keySecret .Values.backup.credentialsSecret .Values.joinUserSecret }}
+{{- range .Values.tls.certificates }}
+{{- if has .secret $secrets }}
+{{- fail (printf "the Secret %s of tls.certificates has another use in this release; choose another name" .secret) }}
+{{- end }}
+{{- $secrets = append $secrets .secret }}
+{{- end }}
 {{- if and (or .Values.backup.keySecret .Values.backup.credentialsSecret) (not .Values.backup.url) }}
 {{- fail "backup.keySecret and backup.credentialsSecret need backup.url; set it" }}
 {{- end }}
@@ -12,7 +22,21 @@
 {{- fail "monitoring.alerts needs monitoring.serviceMonitor=true; set it" }}
 {{- end }}
 {{- $url := include "muster.podUrl" . }}
-{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace $name | dig "metadata" "annotations" "pod-url" $url }}
-{{- if ne $installed $url }}
+{{- $record := lookup "v1" "ConfigMap" .Release.Namespace $name }}
+{{- $installed := dig "metadata" "annotations" "pod-url" $url $record }}
+{{- if and (ne $installed $url) (or (dig "data" "cluster" "" $record) (dig "metadata" "annotations" "had-cluster" "" $record)) }}
 {{- fail (printf "the members know each other as %s, so tls.enabled and clusterDomain cannot change; restore a snapshot into a new release instead" (replace "$(ETCD_NAME)" "POD" $installed)) }}
+{{- end }}
+{{- /* A pod of release 0.3.0 stops even if the quorum needs it, and an upgrade begins at the last pod. */}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- $size := dig "spec" "replicas" 0 $set | int }}
+{{- $ready := dig "status" "readyReplicas" 0 $set | int }}
+{{- if and (lt $ready $size) (gt (mul 2 $ready) $size) (gt (int .Values.replicas) 0) (not .Values.maintenance) }}
+{{- $last := lookup "v1" "Pod" .Release.Namespace (printf "%s-%d" $name (sub $size 1)) }}
+{{- $stays := contains "MUSTER_GRACE_PERIOD_SECONDS" (toJson $last) }}
+{{- range dig "status" "conditions" (list) $last }}
+{{- if and (eq .type "Ready") (eq .status "True") (not $stays) }}
+{{- fail (printf "only %d of %d pods are ready, and this upgrade from release 0.3.0 would stop another one; bring them back first" $ready $size) }}
+{{- end }}
+{{- end }}
 {{- end }}

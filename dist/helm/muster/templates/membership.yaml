@@ -29,12 +29,25 @@ metadata:
   name: {{ $name }}
   {{- include "muster.metadata" . | nindent 2 }}
 rules:
-  - {apiGroups: [apps], resources: [statefulsets/scale], resourceNames: [{{ $name }}], verbs: [get]}
+  - {apiGroups: [apps], resources: [statefulsets, statefulsets/scale], resourceNames: [{{ $name }}], verbs: [get]}
   - {apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}], verbs: [get, patch]}
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     resourceNames: [{{ range until 9 }}data-{{ $name }}-{{ . }}, {{ end }}]
     verbs: [get]
+  # No pod waits for another while the namespace is being deleted.
+  - {apiGroups: [""], resources: [namespaces], resourceNames: [{{ quote .Release.Namespace }}], verbs: [get]}
+  {{- $generated := include "muster.generatedSecret" . }}
+  {{- if or $generated .Values.tls.certificates }}
+  # RBAC cannot limit this verb to names. It never changes an existing Secret.
+  - {apiGroups: [""], resources: [secrets], verbs: [create]}
+  {{- end }}
+  {{- with $generated }}
+  - {apiGroups: [""], resources: [secrets], resourceNames: [{{ . }}], verbs: [get]}
+  {{- end }}
+  {{- with .Values.tls.certificates }}
+  - {apiGroups: [""], resources: [secrets], resourceNames: [{{ range . }}{{ quote .secret }}, {{ end }}], verbs: [get, patch]}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

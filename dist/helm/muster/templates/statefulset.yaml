@@ -1,11 +1,24 @@
 {{- $name := include "muster.name" . }}
 {{- $scheme := include "muster.scheme" . }}
 {{- $selector := include "muster.selector" . | fromYaml }}
+{{- $generated := include "muster.generatedSecret" . }}
+{{- /* helm upgrade --reuse-values does not add the defaults of values that an earlier chart lacked. */}}
+{{- $grace := .Values.terminationGracePeriodSeconds | default 604800 | int }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
   {{- include "muster.metadata" . | nindent 2 }}
+  {{- if or .Values.maintenance .Values.tls.certificates }}
+  # The running members read these, and need no restart for that.
+  annotations:
+    {{- if .Values.maintenance }}
+    maintenance: "true"
+    {{- end }}
+    {{- with .Values.tls.certificates }}
+    certificates: {{ toJson . | quote }}
+    {{- end }}
+  {{- end }}
 spec:
   serviceName: {{ $name }}-members
   replicas: {{ .Values.replicas }}
@@ -24,8 +37,8 @@ spec:
       serviceAccountName: {{ $name }}
       # A service named etcd would set ETCD_* variables.
       enableServiceLinks: false
-      # In a scale-down, pods wait until the surplus members are removed.
-      terminationGracePeriodSeconds: {{ if .Values.maintenance }}1{{ else }}120{{ end }}
+      # An upgrade deletes the last pod even while another is down. That pod stays until the other is back.
+      terminationGracePeriodSeconds: {{ if .Values.maintenance }}1{{ else }}{{ $grace }}{{ end }}
       securityContext: {{ toJson .Values.podSecurityContext }}
       {{- range $key := list "imagePullSecrets" "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName" }}
       {{- with index $.Values $key }}
@@ -53,14 +66,18 @@ spec:
           {{- with .Values.extraArgs }}
           args: {{ toJson . }}
           {{- end }}
-          # A pod without data opens the port only once it has joined, and a restart would not help it.
-          startupProbe: {httpGet: {path: /livez, port: metrics}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 1800}
-          livenessProbe: {httpGet: {path: /livez, port: metrics}, timeoutSeconds: 15, failureThreshold: 6}
+          # A pod opens the port only once it has the cluster secret, and a restart would not help it.
+          startupProbe:
+            {httpGet: {path: /livez, port: metrics}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 1800, terminationGracePeriodSeconds: 15}
+          # A member that hangs does not get the pod's grace period.
+          livenessProbe: {httpGet: {path: /livez, port: metrics}, timeoutSeconds: 15, failureThreshold: 6, terminationGracePeriodSeconds: 15}
           readinessProbe: {httpGet: {path: /readyz, port: metrics}, periodSeconds: 3, timeoutSeconds: 5}
           {{- end }}
           env:
             - {name: ETCD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: MUSTER_NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+            - {name: MUSTER_POD_REVISION, valueFrom: {fieldRef: {fieldPath: "metadata.labels['controller-revision-hash']"}}}
+            - {name: MUSTER_GRACE_PERIOD_SECONDS, value: {{ quote $grace }}}
             - {name: ETCD_JOIN, value: kubernetes}
             - {name: ETCD_COMPAT, value: {{ quote .Values.compat }}}
             - {name: ETCD_DATA_DIR, value: /var/lib/etcd/data}
@@ -74,6 +91,12 @@ spec:
             {{- if .Values.tls.enabled }}
             - {name: ETCD_CLUSTER_SECRET_FILE, value: /etc/muster/secret/cluster-secret}
             - {name: ETCDCTL_CLUSTER_SECRET_FILE, value: /etc/muster/secret/cluster-secret}
+            {{- end }}
+            {{- with $generated }}
+            - {name: MUSTER_GENERATED_SECRET, value: {{ . }}}
+            {{- end }}
+            {{- with .Values.tls.extraHosts }}
+            - {name: ETCD_CLUSTER_SECRET_HOSTS, value: {{ join "," . | quote }}}
             {{- end }}
             {{- with .Values.joinUserSecret }}
             - {name: ETCD_JOIN_USER, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: join-user}}}
@@ -111,7 +134,13 @@ spec:
       volumes:
         - {name: tmp, emptyDir: {}}
         {{- if .Values.tls.enabled }}
-        - {name: secret, secret: {secretName: {{ .Values.tls.existingSecret | default $name | quote }}, defaultMode: 0440}}
+        - name: secret
+          secret:
+            secretName: {{ .Values.tls.existingSecret | default $name | quote }}
+            defaultMode: 0440
+            {{- if $generated }}
+            optional: true
+            {{- end }}
         {{- end }}
         {{- with .Values.backup.keySecret }}
         - {name: backup-key, secret: {secretName: {{ quote . }}, defaultMode: 0440}}

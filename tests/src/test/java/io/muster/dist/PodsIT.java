@@ -6,18 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.bench.Directories;
 import io.muster.bench.Image;
 import io.muster.bench.V2Client;
+import io.muster.common.etcd.ClusterSecret;
+import io.muster.common.os.DurableFile;
 import io.muster.storage.RemovalMark;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.ServerProcess;
 import io.muster.testing.TestJvm;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -34,8 +39,9 @@ class PodsIT {
     @TempDir
     private Path directory;
 
-    private final int port = Ports.free(2);
+    private final int port = Ports.free(3);
     private final List<ServerProcess> started = new ArrayList<>();
+    private String scheme = "http";
 
     @AfterEach
     void stop() {
@@ -44,11 +50,7 @@ class PodsIT {
 
     @Test
     void podsFollowTheReplicasAndFormOnlyOneCluster() throws Exception {
-        Files.write(
-                directory.resolve("hosts"),
-                IntStream.range(0, 3)
-                        .mapToObj(pod -> address(pod) + " db-" + pod + ".members")
-                        .toList());
+        writeHosts("members");
         try (StatefulSetApi api = new StatefulSetApi(directory)) {
             awaitLine(start(api, 0), "a new cluster needs [db-1, db-2]");
             start(api, 1);
@@ -118,6 +120,101 @@ class PodsIT {
         }
     }
 
+    @Test
+    void podsGenerateTheSecretIssueCertificatesAndStopOneAtATime() throws Exception {
+        scheme = "https";
+        writeHosts("elsewhere");
+        Path mounted = directory.resolve("cluster-secret");
+        try (StatefulSetApi api = new StatefulSetApi(directory)) {
+            api.annotations = Map.of("certificates", "[{\"name\": \"app\", \"secret\": \"app-etcd\"}]");
+            ServerProcess first = start(api, 0);
+            awaitLine(first, "a new one needs [db-1, db-2]");
+            assertEquals("", api.secret("db", "cluster-secret"));
+            List<ServerProcess> pods = List.of(first, start(api, 1), start(api, 2));
+            pods.forEach(pod -> awaitLine(pod, "cannot reach [" + peerUrl("db-0")));
+            String secret = api.secret("db", "cluster-secret");
+            writeHosts("members");
+            awaitCertificate(api, "");
+            awaitReady(0, 1, 2);
+            awaitWrite(1);
+
+            api.deleteSecret("db");
+            Eventually.await("the same secret", PATIENCE, () -> api.secret("db", "cluster-secret"), secret::equals);
+
+            // The kubelet mounts the first step of a rotation.
+            DurableFile.write(
+                    mounted, secret + ClusterSecret.generate(new SecureRandom()).reveal(), DurableFile.OWNER_ONLY);
+            awaitCertificate(api, Files.readString(directory.resolve("app/tls.crt")));
+
+            pods.get(1).terminate();
+            pods.get(2).terminate();
+            Eventually.await(
+                    "a pod that stops",
+                    PATIENCE,
+                    () -> pods.get(1).output() + pods.get(2).output(),
+                    _ -> !pods.get(1).isAlive() || !pods.get(2).isAlive());
+            int needed = pods.get(1).isAlive() ? 1 : 2;
+            int gone = 3 - needed;
+            awaitLine(pods.get(needed), "the quorum needs this member while [db-" + gone + "]");
+            awaitWrite(needed);
+
+            api.down = true;
+            ServerProcess returned = start(api, gone);
+            awaitReady(gone);
+            api.down = false;
+            assertEquals(0, pods.get(needed).exitCode(PATIENCE));
+
+            returned.terminate();
+            awaitLine(returned, "the quorum needs this member");
+            api.annotations = Map.of("maintenance", "true");
+            terminateAll();
+
+            Files.delete(mounted);
+            api.deleteSecret("db");
+            Directories.delete(directory.resolve("db-0"));
+            awaitLine(start(api, 0), "a cluster exists, so no new one is generated");
+            assertEquals("", api.secret("db", "cluster-secret"));
+        }
+    }
+
+    private void writeHosts(String domain) throws IOException {
+        DurableFile.write(
+                directory.resolve("hosts"),
+                IntStream.range(0, 3)
+                        .mapToObj(pod -> address(pod) + " db-" + pod + "." + domain + "\n")
+                        .collect(Collectors.joining()),
+                DurableFile.OWNER_ONLY);
+    }
+
+    private void awaitCertificate(StatefulSetApi api, String former) throws IOException {
+        Eventually.await(
+                "a new certificate", PATIENCE, () -> api.secret("app-etcd", "tls.crt"), text -> !text.equals(former));
+        Files.createDirectories(directory.resolve("app"));
+        for (String key : List.of("ca.crt", "tls.crt", "tls.key")) {
+            Files.writeString(directory.resolve("app").resolve(key), api.secret("app-etcd", key));
+        }
+    }
+
+    private void awaitReady(int... pods) {
+        for (int pod : pods) {
+            var probes = new V2Client(metricsUrl(pod));
+            Eventually.await("pod " + pod, PATIENCE, () -> probes.get("/readyz").ok());
+        }
+    }
+
+    private void awaitWrite(int pod) {
+        List<String> words = List.of(
+                "--endpoints=" + clientUrl(pod),
+                "--cacert=app/ca.crt",
+                "--cert=app/tls.crt",
+                "--key=app/tls.key",
+                "put",
+                "key",
+                "value");
+        Eventually.await(
+                "a write at pod " + pod, PATIENCE, () -> run(words.stream()), result -> result.exitCode() == 0);
+    }
+
     private void terminateAll() {
         started.forEach(ServerProcess::terminate);
         started.forEach(pod -> pod.exitCode(PATIENCE));
@@ -151,6 +248,14 @@ class PodsIT {
         String name = "db-" + pod;
         Map<String, String> variables = new HashMap<>(api.variables());
         variables.put("MUSTER_JAVA_OPTS", TestJvm.FAST_START + " -Djdk.net.hosts.file=" + directory.resolve("hosts"));
+        if (scheme.equals("https")) {
+            variables.put("ETCD_COMPAT", "3.5");
+            variables.put(
+                    "ETCD_CLUSTER_SECRET_FILE",
+                    directory.resolve("cluster-secret").toString());
+            variables.put("MUSTER_GENERATED_SECRET", "db");
+            variables.put("MUSTER_GRACE_PERIOD_SECONDS", "3600");
+        }
         started.add(ServerProcess.start(
                 name + "." + started.size(),
                 directory,
@@ -160,28 +265,41 @@ class PodsIT {
                         "--join=kubernetes",
                         "--name=" + name,
                         "--data-dir=" + directory.resolve(name),
-                        "--listen-client-urls=" + client(pod).base(),
-                        "--advertise-client-urls=" + client(pod).base(),
-                        "--listen-peer-urls=http://" + address(pod) + ":" + (port + 1),
+                        "--listen-client-urls=" + clientUrl(pod),
+                        "--advertise-client-urls=" + clientUrl(pod),
+                        "--listen-metrics-urls=" + metricsUrl(pod),
+                        "--listen-peer-urls=" + scheme + "://" + address(pod) + ":" + (port + 1),
                         "--initial-advertise-peer-urls=" + peerUrl(name))));
         return started.getLast();
     }
 
     private void etcdctl(String... words) {
-        Command result = Command.run(
-                directory,
-                Map.of("ETCDCTL_API", "3"),
-                Stream.concat(Stream.of(Image.current().program("etcdctl").toString()), Stream.of(words))
-                        .toList());
+        Command result = run(Stream.of(words));
         assertEquals(0, result.exitCode(), result.errors());
     }
 
+    private Command run(Stream<String> words) {
+        return Command.run(
+                directory,
+                Map.of("ETCDCTL_API", "3"),
+                Stream.concat(Stream.of(Image.current().program("etcdctl").toString()), words)
+                        .toList());
+    }
+
     private String peerUrl(String name) {
-        return "http://" + name + ".members:" + (port + 1);
+        return scheme + "://" + name + ".members:" + (port + 1);
     }
 
     private V2Client client(int pod) {
-        return new V2Client("http://" + address(pod) + ":" + port);
+        return new V2Client(clientUrl(pod));
+    }
+
+    private String metricsUrl(int pod) {
+        return "http://" + address(pod) + ":" + (port + 2);
+    }
+
+    private String clientUrl(int pod) {
+        return scheme + "://" + address(pod) + ":" + port;
     }
 
     private static String address(int pod) {

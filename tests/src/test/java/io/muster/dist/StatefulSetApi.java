@@ -12,21 +12,28 @@ import io.muster.common.tls.UnusableTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.Map;
 
 /// The objects of the Kubernetes API that a member uses. `./muster kubernetes` tests against the real one.
 final class StatefulSetApi implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String SECRETS = "/api/v1/namespaces/store/secrets";
 
     volatile int replicas = 3;
     volatile boolean down;
+    volatile String revision = "first";
+    volatile Map<String, String> annotations = Map.of();
 
     private final Path account;
     private final HttpsServer server =
             HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final ObjectNode data = JSON.createObjectNode();
+    private final Map<String, ObjectNode> secrets = new HashMap<>();
     private int version;
 
     StatefulSetApi(Path account) throws IOException, UnusableTls {
@@ -41,6 +48,18 @@ final class StatefulSetApi implements AutoCloseable {
         server.createContext(
                 "/apis/apps/v1/namespaces/store/statefulsets/db/scale",
                 exchange -> respond(exchange, 200, Map.of("spec", Map.of("replicas", replicas))));
+        server.createContext(
+                "/apis/apps/v1/namespaces/store/statefulsets/db",
+                exchange -> respond(
+                        exchange,
+                        200,
+                        Map.of(
+                                "metadata",
+                                Map.of("annotations", annotations),
+                                "status",
+                                Map.of("updateRevision", revision))));
+        server.createContext("/api/v1/namespaces/store", exchange -> respond(exchange, 200, Map.of()));
+        server.createContext(SECRETS, this::secrets);
         server.createContext("/api/v1/namespaces/store/configmaps/db", this::configMap);
         server.createContext(
                 "/api/v1/namespaces/store/persistentvolumeclaims/", exchange -> respond(exchange, 200, Map.of()));
@@ -53,6 +72,8 @@ final class StatefulSetApi implements AutoCloseable {
                 "127.0.0.1",
                 "KUBERNETES_SERVICE_PORT",
                 String.valueOf(server.getAddress().getPort()),
+                "MUSTER_POD_REVISION",
+                revision,
                 "MUSTER_SERVICE_ACCOUNT_DIR",
                 account.toString());
     }
@@ -60,6 +81,41 @@ final class StatefulSetApi implements AutoCloseable {
     synchronized void deleteEntry(String key) {
         data.remove(key);
         version++;
+    }
+
+    /// Empty if the Secret or its key is missing.
+    synchronized String secret(String name, String key) {
+        String encoded = secrets.getOrDefault(name, JSON.createObjectNode())
+                .path("data")
+                .path(key)
+                .asText();
+        return new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
+    }
+
+    synchronized void deleteSecret(String name) {
+        secrets.remove(name);
+    }
+
+    private synchronized void secrets(HttpExchange exchange) throws IOException {
+        JsonNode body = JSON.readTree(exchange.getRequestBody());
+        String method = exchange.getRequestMethod();
+        String name = method.equals("POST")
+                ? body.at("/metadata/name").asText()
+                : exchange.getRequestURI().getPath().substring(SECRETS.length() + 1);
+        ObjectNode stored = secrets.get(name);
+        if (down) {
+            respond(exchange, 503, Map.of());
+        } else if (method.equals("POST") && stored == null) {
+            secrets.put(name, (ObjectNode) body);
+            respond(exchange, 201, body);
+        } else if (method.equals("POST") || stored == null) {
+            respond(exchange, stored == null ? 404 : 409, Map.of());
+        } else {
+            if (method.equals("PATCH")) {
+                stored.set("data", body.path("data"));
+            }
+            respond(exchange, 200, stored);
+        }
     }
 
     private synchronized void configMap(HttpExchange exchange) throws IOException {
@@ -80,7 +136,7 @@ final class StatefulSetApi implements AutoCloseable {
         respond(exchange, 200, Map.of("metadata", Map.of("resourceVersion", String.valueOf(version)), "data", data));
     }
 
-    private static void respond(HttpExchange exchange, int status, Map<String, ?> body) throws IOException {
+    private static void respond(HttpExchange exchange, int status, Object body) throws IOException {
         exchange.sendResponseHeaders(status, 0);
         JSON.writeValue(exchange.getResponseBody(), body);
     }

@@ -17,7 +17,6 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.StartProgress;
 import io.muster.keyspace.server.config.Invocation;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.pod.ScaleDown;
 import io.muster.keyspace.server.start.ResumedMember;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.Member;
@@ -29,6 +28,7 @@ import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.security.Security;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -129,6 +129,11 @@ public final class KeyspaceServer implements RunningServer {
     @Override
     public void awaitStop() throws InterruptedException {
         closed.await();
+    }
+
+    /// The same, for at most this time.
+    void awaitStopFor(Duration limit) throws InterruptedException {
+        boolean _ = closed.await(limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -321,7 +326,8 @@ public final class KeyspaceServer implements RunningServer {
         }
         var started = new CompletableFuture<RunningServer>();
         if (config.pod().isPresent()) {
-            StopSignal.delayBy(new PodStop(config.dataDir(), started), ScaleDown.STOP_DELAY_MAX);
+            StopSignal.delayBy(
+                    new PodStop(config.dataDir(), started), config.pod().get().stopDelayMax());
         }
         try (RunningServer server =
                 StartProgress.observe(ConditionReporter::waiting, () -> RunningServer.start(config))) {

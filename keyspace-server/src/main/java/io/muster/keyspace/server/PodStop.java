@@ -2,28 +2,35 @@ package io.muster.keyspace.server;
 
 import io.muster.storage.DataDir;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /// What a pod waits for between SIGTERM and its stop.
 ///
 /// @param started completes with the server, or fails with its start
 record PodStop(Path dataDir, Future<RunningServer> started) implements Runnable {
+    // The grace period may be days, and only a member that serves can tell whether it is needed.
+    private static final Duration WAIT_MAX = Duration.ofSeconds(100);
+
     @Override
     public void run() {
         try {
             // A member that is still starting may be needed for the quorum too.
-            if (DataDir.isOurs(dataDir) && started.get() instanceof KeyspaceServer server) {
+            if (DataDir.isOurs(dataDir)
+                    && started.get(WAIT_MAX.toSeconds(), TimeUnit.SECONDS) instanceof KeyspaceServer server) {
                 Optional<ServingMember.Services> services = server.current().services();
                 if (services.isEmpty()) {
-                    server.awaitStop();
+                    server.awaitStopFor(WAIT_MAX);
                 } else if (services.get().scaleDown().isPresent()) {
-                    services.get().scaleDown().get().awaitCompletion();
+                    services.get().scaleDown().get().awaitPermissionToStop();
                 }
             }
-        } catch (InterruptedException | ExecutionException | CancellationException e) {
+        } catch (InterruptedException | ExecutionException | CancellationException | TimeoutException e) {
             // There is no member to wait for.
         }
     }

@@ -222,7 +222,8 @@ final class ProcessHost implements StartHost, AutoCloseable {
     public CompletableFuture<Map<String, AgreementReply>> askWaiting(List<String> urls) {
         Optional<String> ownUrl =
                 port == null ? Optional.empty() : Optional.of(config.peerUrls().getFirst());
-        return call(() -> AgreementClient.ask(peers(), urls, ownUrl));
+        return call(
+                () -> AgreementClient.ask(peers(), urls, ownUrl, config.pod().isPresent()));
     }
 
     @Override
@@ -256,8 +257,8 @@ final class ProcessHost implements StartHost, AutoCloseable {
             }
 
             @Override
-            public CompletableFuture<PodReply> claim(int replicas) {
-                return call(() -> volume().claim(replicas));
+            public CompletableFuture<PodReply> claim(int replicas, boolean connected) {
+                return call(() -> volume().claim(replicas, connected));
             }
         };
     }

@@ -8,6 +8,7 @@ import io.muster.keyspace.server.bootstrap.StartProgress;
 import io.muster.keyspace.server.config.BackupConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
+import io.muster.keyspace.server.pod.PodSecret;
 import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.keyspace.server.start.StartSequence;
 import io.muster.keyspace.server.start.StartSettings;
@@ -75,6 +76,7 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         StartLog.greet(config, log);
         // Fails before a migration or a join has changed anything.
         var _ = BackupConfig.load(config);
+        PodSecret.await(config);
         // Before anything reads the old member's files, which may be damaged.
         if (RemovalMark.isSet(config.dataDir()) && StartSequence.discardsRemovedData(StartSettings.of(config))) {
             new StartFiles(config).setAside();

@@ -19,6 +19,7 @@ import io.muster.keyspace.server.config.BackupConfig;
 import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.pod.ScaleDown;
+import io.muster.keyspace.server.pod.SecretWriter;
 import io.muster.keyspace.server.ready.VoterReadiness;
 import io.muster.keyspace.server.token.AddressPublisher;
 import io.muster.keyspace.server.v04.MachineChanges;
@@ -56,10 +57,12 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             Optional<SecretUpkeep> secret,
             Optional<RotationCatchUp> rotation,
             Optional<BackupService.Running> backup,
-            Optional<ScaleDown> scaleDown) {
+            Optional<ScaleDown> scaleDown,
+            Optional<SecretWriter> podSecrets) {
         void close() {
             ready.close();
             scaleDown.ifPresent(ScaleDown::close);
+            podSecrets.ifPresent(SecretWriter::close);
             rotation.ifPresent(RotationCatchUp::close);
             publisher.ifPresent(AddressPublisher::close);
             heartbeat.ifPresent(MachineHeartbeat::close);
@@ -180,7 +183,8 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                         secret,
                         config.tls().secret().map(given -> new RotationCatchUp(config, given, member)),
                         backup,
-                        scaleDown.join())));
+                        scaleDown.join(),
+                        SecretWriter.begin(config, member))));
     }
 
     @Override

@@ -7,23 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.muster.common.etcd.ClusterSecret;
 import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.pod.ScaleDown;
 import io.muster.testing.Prerequisites;
 import io.muster.testing.ServerProcess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,8 +65,10 @@ class HelmChartTest {
         assertTrue(template.at("/spec/securityContext/runAsNonRoot").asBoolean());
         assertTrue(template.at("/spec/containers/0/securityContext/readOnlyRootFilesystem")
                 .asBoolean());
-        assertTrue(
-                template.at("/spec/terminationGracePeriodSeconds").asInt() > ScaleDown.STOP_DELAY_MAX.toSeconds() + 10);
+        Duration grace = Duration.ofSeconds(
+                template.at("/spec/terminationGracePeriodSeconds").asInt());
+        assertEquals(grace.minusSeconds(20), config.pod().orElseThrow().stopDelayMax());
+        assertTrue(grace.toDays() > 1, "a needed pod must outlast the repair of a node");
         for (JsonNode selector : List.of(
                 object(objects, "Service/db-muster").at("/spec/selector"),
                 object(objects, "Service/db-muster-members").at("/spec/selector"),
@@ -86,14 +83,32 @@ class HelmChartTest {
     }
 
     @Test
-    void generatedSecretsAreValidAndDiffer() throws IOException {
-        Set<ClusterSecret> secrets = new HashSet<>();
-        for (int i = 0; i < 5; i++) {
-            byte[] text = object(render("replicas=3"), "Secret/db-muster")
-                    .at("/data/cluster-secret")
-                    .binaryValue();
-            assertTrue(secrets.add(ClusterSecret.parse(new String(text, StandardCharsets.UTF_8))));
-        }
+    void rendersNoSecretAndLetsThePodsOnlyCreateOne() throws Exception {
+        Map<String, JsonNode> objects = render("replicas=3");
+        assertEquals(objects, render("replicas=3"));
+        assertFalse(objects.containsKey("Secret/db-muster"));
+        assertFalse(object(objects, "ConfigMap/db-muster").has("data"), "an apply must keep the pods' record");
+        assertEquals("db-muster", config(objects).pod().orElseThrow().generatedSecret());
+        assertTrue(object(objects, "StatefulSet/db-muster").findPath("optional").asBoolean());
+        assertEquals(List.of("[create]", "[get][db-muster]"), secretRights(objects));
+    }
+
+    @Test
+    void certificatesForApplicationsRestartNoPod() throws IOException {
+        Map<String, JsonNode> objects = render("tls.certificates[0].name=app,tls.certificates[0].secret=app-etcd");
+        JsonNode set = object(objects, "StatefulSet/db-muster");
+        assertEquals(
+                "[{\"name\":\"app\",\"secret\":\"app-etcd\"}]",
+                set.at("/metadata/annotations/certificates").asText());
+        assertEquals(object(render("replicas=3"), "StatefulSet/db-muster").path("spec"), set.path("spec"));
+        assertEquals(List.of("[create]", "[get][db-muster]", "[get,patch][app-etcd]"), secretRights(objects));
+    }
+
+    @Test
+    void runningPodsLearnOfMaintenance() throws IOException {
+        assertTrue(object(render("maintenance=true"), "StatefulSet/db-muster")
+                .at("/metadata/annotations")
+                .has("maintenance"));
     }
 
     @Test
@@ -102,7 +117,7 @@ class HelmChartTest {
         assertEquals(
                 List.of("http://db-muster-1.db-muster-members.store.svc.cluster.local:2379"),
                 config(objects).clientUrls());
-        assertFalse(objects.containsKey("Secret/db-muster"));
+        assertEquals(List.of(), secretRights(objects));
     }
 
     @Test
@@ -110,7 +125,9 @@ class HelmChartTest {
         Map<String, JsonNode> objects =
                 render("tls.existingSecret=own,backup.url=s3://b/p,backup.keySecret=key,backup.credentialsSecret=aws");
         JsonNode set = object(objects, "StatefulSet/db-muster");
-        assertFalse(objects.containsKey("Secret/db-muster"));
+        assertEquals(List.of(), secretRights(objects));
+        assertFalse(variables(objects).containsKey("MUSTER_GENERATED_SECRET"));
+        assertTrue(set.findPath("optional").isMissingNode());
         assertEquals(List.of("own", "key"), set.findValuesAsText("secretName"));
         assertEquals("aws", set.findPath("secretRef").path("name").asText());
         assertEquals("s3://b/p", variables(objects).get("ETCD_BACKUP_URL"));
@@ -148,6 +165,10 @@ class HelmChartTest {
         "tls.enabled=null, enabled",
         "backup.keySecret=key, backup.url",
         "'tls.enabled=false,tls.existingSecret=own', contradicts",
+        "'tls.enabled=false,tls.certificates[0].name=a,tls.certificates[0].secret=a', contradict",
+        "'tls.existingSecret=own,tls.certificates[0].name=a,tls.certificates[0].secret=own', another use",
+        "tls.certificates[0].name=a, secret",
+        "terminationGracePeriodSeconds=30, terminationGracePeriodSeconds",
         "monitoring.alerts=true, serviceMonitor"
     })
     void refusesWrongValues(String values, String cause) {
@@ -165,6 +186,15 @@ class HelmChartTest {
                                     + each.at("/metadata/name").asText(),
                             each -> each));
         }
+    }
+
+    private static List<String> secretRights(Map<String, JsonNode> objects) {
+        return object(objects, "Role/db-muster")
+                .path("rules")
+                .valueStream()
+                .filter(rule -> rule.path("resources").toString().contains("secrets"))
+                .map(rule -> (rule.path("verbs").toString() + rule.path("resourceNames")).replace("\"", ""))
+                .toList();
     }
 
     private static JsonNode object(Map<String, JsonNode> objects, String name) {

@@ -28,6 +28,8 @@ public enum BackgroundJob {
     REVOCATIONS("revocations", "fetching the revocations", 10),
 
     KUBERNETES("kubernetes", "following the StatefulSet", 10),
+    POD_STOP("pod-stop", "the stop of the pod", 30),
+    POD_SECRETS("pod-secrets", "writing Kubernetes Secrets", 10),
     PROXY_ENDPOINTS("proxy-endpoints", "refreshing the proxy's endpoints", 10),
     JOIN("join", "the wait for a place in the cluster", 0),
     TOKEN("discovery-token", "publishing at the discovery token", 0),

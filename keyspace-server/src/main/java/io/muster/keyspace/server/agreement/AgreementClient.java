@@ -42,7 +42,9 @@ public final class AgreementClient {
     /// Asks all URLs at once, so that one that hangs hides no other.
     ///
     /// @param ownUrl present while this server has an [AgreementPort]
-    public static Map<String, AgreementReply> ask(WebClient http, List<String> urls, Optional<String> ownUrl)
+    /// @param allowsPlain for pods, which only test the connection
+    public static Map<String, AgreementReply> ask(
+            WebClient http, List<String> urls, Optional<String> ownUrl, boolean allowsPlain)
             throws InterruptedException {
         Map<String, String> headers =
                 ownUrl.map(url -> Map.of(CALLER_HEADER, url)).orElse(Map.of());
@@ -51,7 +53,7 @@ public final class AgreementClient {
                     .invokeAll(urls.stream()
                             .distinct()
                             .<Callable<Map.Entry<String, AgreementReply>>>map(
-                                    url -> () -> Map.entry(url, ask(http, url, headers)))
+                                    url -> () -> Map.entry(url, ask(http, url, headers, allowsPlain)))
                             .toList())
                     .stream()
                     .map(Future::resultNow)
@@ -74,18 +76,18 @@ public final class AgreementClient {
         }
     }
 
-    static boolean isPeerUrl(String url) {
+    static boolean isPeerUrl(String url, boolean allowsPlain) {
         try {
-            return SecretFlags.plainUrl(PeerUrl.check(url)).isEmpty();
+            return SecretFlags.plainUrl(PeerUrl.check(url)).isEmpty() || allowsPlain;
         } catch (IllegalArgumentException _) {
             return false;
         }
     }
 
-    private static AgreementReply ask(WebClient http, String url, Map<String, String> headers)
+    private static AgreementReply ask(WebClient http, String url, Map<String, String> headers, boolean allowsPlain)
             throws InterruptedException {
         // In the transitional state, the client would connect.
-        if (!isPeerUrl(url)) {
+        if (!isPeerUrl(url, allowsPlain)) {
             return new AgreementReply.NotWaiting(
                     new PeerProbe.RefusedByTls(url, new TlsRefusal.PlainUrl(), "it does not use TLS"));
         }

@@ -28,11 +28,14 @@ public final class AgreementPort implements AutoCloseable {
     private final Responder responder;
 
     private static final class Responder {
+        private final boolean allowsPlain;
+
         // Guarded by this.
         private final SequencedSet<String> callers = new LinkedHashSet<>();
         private AgreementReply.Waiting state;
 
-        Responder(AgreementReply.Waiting state) {
+        Responder(AgreementReply.Waiting state, boolean allowsPlain) {
+            this.allowsPlain = allowsPlain;
             this.state = state;
         }
 
@@ -42,7 +45,7 @@ public final class AgreementPort implements AutoCloseable {
         }
 
         synchronized String respond(@Nullable String caller) {
-            if (caller != null && AgreementClient.isPeerUrl(caller)) {
+            if (caller != null && AgreementClient.isPeerUrl(caller, allowsPlain)) {
                 callers.addLast(caller);
                 if (callers.size() > AgreementReply.Waiting.CALLERS_MAX) {
                     callers.removeFirst();
@@ -58,10 +61,12 @@ public final class AgreementPort implements AutoCloseable {
         this.responder = responder;
     }
 
-    /// Listens on the peer URLs that use TLS, which admits only holders of the secret.
+    /// Listens on the peer URLs that use TLS, which admits only holders of the secret. A pod listens on
+    /// all, because it agrees on nothing here.
     public static AgreementPort open(ServerConfig config, @Nullable ServerTls tls, AgreementReply.Waiting state)
             throws StartFailure {
-        var responder = new Responder(state);
+        boolean isPod = config.pod().isPresent();
+        var responder = new Responder(state, isPod);
         Routes routes = new Routes("bootstrap", Gatekeeper.withoutUsers(Audience.ANYONE));
         routes.add(
                 new Route("GET", AgreementClient.PATH, Audience.ANYONE, Body.IGNORED),
@@ -76,7 +81,7 @@ public final class AgreementPort implements AutoCloseable {
                         503, "waiting for the other initial members\n", exchange.response(), exchange.callback()));
         PortUsage usage = PortUsage.ofSidePort(config.clients().limits().patience());
         List<ServerUrl> urls = config.addresses().listenPeers().stream()
-                .filter(ServerUrl::secure)
+                .filter(url -> url.secure() || isPod)
                 .toList();
         if (urls.isEmpty()) {
             throw new StartFailure("discovery with a cluster secret needs TLS; add an https URL to --listen-peer-urls");

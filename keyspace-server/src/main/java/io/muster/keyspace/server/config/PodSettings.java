@@ -2,6 +2,7 @@ package io.muster.keyspace.server.config;
 
 import io.muster.keyspace.membership.MemberInfo;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +17,22 @@ import java.util.stream.Collectors;
 /// @param api the URL of the Kubernetes API
 /// @param account the directory with the service account's files
 /// @param node the name of the pod's node; empty if the chart does not pass it
-public record PodSettings(String set, int ordinal, String peerUrl, String api, Path account, String node) {
+/// @param revision the pod's revision of the StatefulSet; empty if the chart does not pass it
+/// @param gracePeriod the time from SIGTERM to SIGKILL
+/// @param generatedSecret the Secret in which the pods create the cluster secret; empty if they do not
+public record PodSettings(
+        String set,
+        int ordinal,
+        String peerUrl,
+        String api,
+        Path account,
+        String node,
+        String revision,
+        Duration gracePeriod,
+        String generatedSecret) {
+    private static final String GRACE_PERIOD = "MUSTER_GRACE_PERIOD_SECONDS";
+    // Leaves the time to close the member.
+    private static final Duration CLOSING_TIME = Duration.ofSeconds(20);
     private static final String ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
     static Optional<PodSettings> read(FlagValues values, Consumer<String> faults) {
@@ -32,6 +48,12 @@ public record PodSettings(String set, int ordinal, String peerUrl, String api, P
         if (values.isOn("force-new-cluster")) {
             faults.accept("--force-new-cluster contradicts --join=kubernetes; run etcdctl recover in one pod instead");
         }
+        // The default is that of the chart of release 0.3.0.
+        String grace = values.variable(GRACE_PERIOD, "120");
+        if (!grace.matches("[0-9]{1,9}")) {
+            faults.accept(GRACE_PERIOD + "=" + grace + " is invalid; use the pod's terminationGracePeriodSeconds");
+            return Optional.empty();
+        }
         String host = values.variable("KUBERNETES_SERVICE_HOST", "kubernetes.default.svc");
         String api = "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
                 + values.variable("KUBERNETES_SERVICE_PORT", "443");
@@ -41,7 +63,15 @@ public record PodSettings(String set, int ordinal, String peerUrl, String api, P
                 url,
                 api,
                 Path.of(values.variable("MUSTER_SERVICE_ACCOUNT_DIR", ACCOUNT)),
-                values.variable("MUSTER_NODE_NAME", "")));
+                values.variable("MUSTER_NODE_NAME", ""),
+                values.variable("MUSTER_POD_REVISION", ""),
+                Duration.ofSeconds(Integer.parseInt(grace)),
+                values.variable("MUSTER_GENERATED_SECRET", "")));
+    }
+
+    /// How long the member may keep running after SIGTERM.
+    public Duration stopDelayMax() {
+        return gracePeriod.compareTo(CLOSING_TIME) > 0 ? gracePeriod.minus(CLOSING_TIME) : Duration.ZERO;
     }
 
     public String nameOf(int other) {

@@ -18,36 +18,70 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 
 /// Keeps a StatefulSet to one cluster. Its ConfigMap names that cluster, even if every volume is lost, and lists the
-/// pods that wait without data or share the cluster with others.
+/// pods that wait without data or share the cluster with others. It also has the turn to stop.
 record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
     private static final String CLUSTER = "cluster";
     private static final String EMPTY = "empty";
     private static final String SHARED = "member";
+    private static final String STOPPING = "stopping";
 
     /// Claims the right to start a new cluster, for a pod without data while no member responds.
-    PodReply claim(int replicas) throws IOException, InterruptedException {
+    ///
+    /// @param connected whether all pods reach each other; otherwise only an earlier claim is continued
+    PodReply claim(int replicas, boolean connected) throws IOException, InterruptedException {
         KubernetesApi.Entries entries = api.read();
-        String recorded = entries.values().get(CLUSTER);
         List<String> others = withData(entries, replicas);
-        boolean isNew = recorded == null && !entries.hadCluster();
-        if (isNew && pod.ordinal() == 0 && others.isEmpty()) {
+        if (connected && isNew(entries) && pod.ordinal() == 0 && others.isEmpty()) {
             FilePermissions.makeDirectory(dataDir);
             DurableFile.write(claimFile(), UUID.randomUUID().toString(), DurableFile.OWNER_ONLY);
-            return record(entries, claimed().clusterId(), true) ? new PodReply.Claimed(claimed()) : claim(replicas);
+            return record(entries, claimed().clusterId(), true)
+                    ? new PodReply.Claimed(claimed())
+                    : claim(replicas, connected);
         }
-        if (Files.exists(claimFile()) && Long.toHexString(claimed().clusterId()).equals(recorded)) {
+        if (Files.exists(claimFile())
+                && Long.toHexString(claimed().clusterId())
+                        .equals(entries.values().get(CLUSTER))) {
             return new PodReply.Claimed(claimed());
         }
-        Map<String, String> values = new TreeMap<>(entries.values());
-        if (!EMPTY.equals(values.put(name(), EMPTY))) {
-            var _ = api.replace(entries, values);
+        markEmpty(entries);
+        return isNew(entries)
+                ? new PodReply.Unformed(others)
+                : new PodReply.Denied("the ConfigMap " + pod.set() + " shows that a cluster exists, but "
+                        + (others.isEmpty()
+                                ? "no pod has its data; if all volumes are lost, restore a backup"
+                                : "no member responds yet"));
+    }
+
+    /// Why this pod must not create a cluster secret, which would lock out a cluster's clients.
+    Optional<String> objectionToSecret(PodSecret.Volume volume) throws IOException, InterruptedException {
+        int replicas = api.replicas();
+        KubernetesApi.Entries entries = api.read();
+        if (volume == PodSecret.Volume.EMPTY) {
+            markEmpty(entries);
         }
-        return new PodReply.Denied(
-                isNew
-                        ? "a new cluster needs " + (others.isEmpty() ? List.of(pod.nameOf(0)) : others)
-                                + " to start without data"
-                        : "the ConfigMap " + pod.set()
-                                + " shows that a cluster exists, but no member responds yet; if all volumes are lost, restore a backup");
+        if (volume == PodSecret.Volume.USED || !isNew(entries)) {
+            return Optional.of("a cluster exists, so no new one is generated; create it again with the key "
+                    + PodSecret.KEY + ", from your copy, or else from etcdctl secret new");
+        }
+        List<String> others = withData(entries, replicas);
+        if (!others.isEmpty()) {
+            return Optional.of("a new one needs " + others + " to start without data");
+        }
+        return pod.ordinal() < replicas && (pod.ordinal() == 0 || volume == PodSecret.Volume.RESTORED)
+                ? Optional.empty()
+                : Optional.of(pod.nameOf(0) + " creates it");
+    }
+
+    /// The latest turn to stop, unless it was this pod's.
+    Optional<StopRules.Turn> turnOfOther(KubernetesApi.Entries entries) {
+        return turn(entries).filter(turn -> !turn.pod().equals(name()));
+    }
+
+    /// Returns false if another pod has changed the entries since they were read.
+    boolean takeTurn(KubernetesApi.Entries read) throws IOException, InterruptedException {
+        Map<String, String> values = new TreeMap<>(read.values());
+        values.put(STOPPING, name() + " " + UUID.randomUUID());
+        return api.replace(read, values);
     }
 
     /// Records a restored cluster in place of the former one, or returns why it must wait.
@@ -71,6 +105,13 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
 
     /// Like [#confirm], before the member runs.
     Optional<String> admit(long clusterId) throws IOException, InterruptedException {
+        // The process that took the turn has ended. If this fails, the turn expires.
+        KubernetesApi.Entries entries = api.read();
+        if (turn(entries).filter(turn -> turn.pod().equals(name())).isPresent()) {
+            Map<String, String> values = new TreeMap<>(entries.values());
+            values.remove(STOPPING);
+            var _ = api.replace(entries, values);
+        }
         return confirm(clusterId, Files.exists(soleMark()));
     }
 
@@ -116,6 +157,22 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
             values.values().removeIf(SHARED::equals);
         }
         return values.equals(entries.values()) || api.replace(entries, values);
+    }
+
+    private void markEmpty(KubernetesApi.Entries entries) throws IOException, InterruptedException {
+        Map<String, String> values = new TreeMap<>(entries.values());
+        if (!EMPTY.equals(values.put(name(), EMPTY))) {
+            var _ = api.replace(entries, values);
+        }
+    }
+
+    private static boolean isNew(KubernetesApi.Entries entries) {
+        return !entries.values().containsKey(CLUSTER) && !entries.hadCluster();
+    }
+
+    private static Optional<StopRules.Turn> turn(KubernetesApi.Entries entries) {
+        return Optional.ofNullable(entries.values().get(STOPPING))
+                .map(value -> new StopRules.Turn(value.split(" ", 2)[0], value));
     }
 
     // Those that have not started yet may have a volume of an earlier installation.

@@ -33,9 +33,9 @@ public final class PodVolume implements AutoCloseable {
         }
     }
 
-    public PodReply claim(int replicas) throws InterruptedException {
+    public PodReply claim(int replicas, boolean connected) throws InterruptedException {
         try {
-            return record.claim(replicas);
+            return record.claim(replicas, connected);
         } catch (IOException e) {
             return unavailable(e);
         }

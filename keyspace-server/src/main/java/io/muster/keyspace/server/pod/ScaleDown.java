@@ -17,10 +17,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,16 +26,8 @@ import org.slf4j.LoggerFactory;
 /// Removes the members whose pods a StatefulSet no longer has. The leader does it, one at a time and only while a
 /// quorum remains. Zero replicas stop the cluster, and remove nobody.
 public final class ScaleDown implements AutoCloseable {
-    /// With the time to close, less than the chart's grace period.
-    public static final Duration STOP_DELAY_MAX = Duration.ofSeconds(100);
-
     private static final Logger LOG = LoggerFactory.getLogger(ScaleDown.class);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
-    private static final Duration POLL = Duration.ofMillis(500);
-    // A removed member learns of its removal when it connects again, which it tries twice a second.
-    private static final Duration NOTICE_TIME = Duration.ofSeconds(3);
-    // An uninstallation deletes the service account, but an API server that starts refuses it too.
-    private static final int MAX_REFUSALS = 60;
     // The chart's Role names this many.
     private static final int CHECKED_CLAIMS = 9;
     private static final int ROUNDS_PER_RECORD = 30;
@@ -89,36 +79,9 @@ public final class ScaleDown implements AutoCloseable {
         return IntStream.rangeClosed(0, api.replicas()).mapToObj(pod::peerUrlOf).toList();
     }
 
-    /// Returns once the member may stop. Kubernetes stops all surplus pods at once, and in an upgrade also one that
-    /// stays, but the removals need their votes.
-    public void awaitCompletion() throws InterruptedException {
-        boolean waited = false;
-        for (int refusals = 0; refusals < MAX_REFUSALS && !member.gone().isDone(); ) {
-            try {
-                int replicas = api.replicas();
-                refusals = 0;
-                // A member that is removed from the list votes until the group has dropped it.
-                Set<Long> listed = member.members().stream().map(MemberInfo::id).collect(Collectors.toSet());
-                if (replicas == 0
-                        || (pod.ordinal() < replicas
-                                && surplus(replicas).isEmpty()
-                                && listed.containsAll(member.voters()))) {
-                    if (waited && replicas > 0) {
-                        Thread.sleep(NOTICE_TIME);
-                    }
-                    return;
-                }
-                if (pod.ordinal() < replicas && api.isLosingVolume(pod.ordinal())) {
-                    return;
-                }
-                waited = true;
-            } catch (KubernetesApi.Refusal e) {
-                refusals++;
-            } catch (IOException e) {
-                report(e);
-            }
-            Thread.sleep(POLL);
-        }
+    /// Returns once the member may stop, after a signal.
+    public void awaitPermissionToStop() throws InterruptedException {
+        new StopDelay(pod, member, api, record).await();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.start;
 
 import io.muster.member.cluster.InitialCluster;
+import java.util.List;
 
 /// What the Kubernetes API shows or grants to a pod.
 public sealed interface PodReply {
@@ -12,6 +13,11 @@ public sealed interface PodReply {
 
     /// The ConfigMap names this new cluster, whose only member is this pod.
     record Claimed(InitialCluster cluster) implements PodReply {}
+
+    /// The ConfigMap names no cluster yet.
+    ///
+    /// @param undeclared the other pods that have not started without data
+    record Unformed(List<String> undeclared) implements PodReply {}
 
     /// The ConfigMap does not allow it yet.
     record Denied(String reason) implements PodReply {}

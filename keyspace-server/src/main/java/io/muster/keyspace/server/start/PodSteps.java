@@ -3,8 +3,13 @@ package io.muster.keyspace.server.start;
 import io.muster.keyspace.server.config.PodSettings;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.member.cluster.Membership;
+import io.muster.member.cluster.PeerProbe;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -23,9 +28,8 @@ final class PodSteps {
             return waitFor("the StatefulSet " + pod.set() + " has " + replicas + " replicas, which excludes this pod");
         }
         // The first pod beyond the replicas stays until its member is removed, and may be the only one with data.
-        List<String> endpoints = Sighting.at(
-                        in, IntStream.rangeClosed(0, replicas).mapToObj(pod::peerUrlOf), Set.of())
-                .endpoints(in.settings());
+        Sighting sighting = Sighting.at(in, IntStream.rangeClosed(0, replicas).mapToObj(pod::peerUrlOf), Set.of());
+        List<String> endpoints = sighting.endpoints(in.settings());
         if (!endpoints.isEmpty()) {
             return AdmissionSteps.attempt(
                     in,
@@ -34,7 +38,22 @@ final class PodSteps {
                     true,
                     reason -> AdmissionSteps.awaitPlace(in, reason));
         }
-        PodReply claim = in.need(new StartEffect.ClaimBootstrap(replicas));
+        PodReply claim = in.need(new StartEffect.ClaimBootstrap(replicas, false));
+        if (claim instanceof PodReply.Unformed(List<String> undeclared)) {
+            List<String> obstacles = obstacles(in, pod, replicas, undeclared);
+            if (!obstacles.isEmpty()) {
+                return waitFor(String.join(". ", obstacles));
+            }
+            claim = in.need(new StartEffect.ClaimBootstrap(replicas, true));
+        }
+        if (claim instanceof PodReply.Denied(String reason)) {
+            AgreementSteps.leave(in);
+            List<String> probes = sighting.probes().stream()
+                    .filter(probe -> !probe.url().equals(pod.peerUrlOf(replicas)))
+                    .map(PeerProbe::describe)
+                    .toList();
+            return waitFor(probes.isEmpty() ? reason : reason + " " + probes);
+        }
         if (!(claim instanceof PodReply.Claimed(InitialCluster cluster))) {
             return waitFor(claim);
         }
@@ -53,9 +72,60 @@ final class PodSteps {
         }
     }
 
+    // A first member that the others cannot join would serve alone, and fix its peer URL for good. That also
+    // holds for a single pod, so each pod asks its own URL too.
+    private static List<String> obstacles(StartInput in, PodSettings pod, int replicas, List<String> undeclared) {
+        List<String> callers = in.seen()
+                .earlier(StartEffect.Callers.class)
+                .map(StartEffect.Callers::urls)
+                .orElse(List.of());
+        var _ = in.need(new StartEffect.Announce(new AgreementReply.Waiting(
+                0, in.settings().name(), List.of(pod.peerUrl()), AgreementState.blank(""), callers)));
+        List<String> urls =
+                IntStream.range(0, replicas).mapToObj(pod::peerUrlOf).toList();
+        Map<String, AgreementReply> replies =
+                in.need(new StartQuery.AskWaitingPeers(urls)).byUrl();
+        List<String> unreachable = new ArrayList<>();
+        Set<String> reached = new HashSet<>(urls);
+        for (String url : urls) {
+            switch (Objects.requireNonNull(replies.get(url))) {
+                case AgreementReply.NotWaiting(PeerProbe probe) -> unreachable.add(probe.describe());
+                case AgreementReply.Waiting other
+                when !other.peerUrls().contains(url) ->
+                    unreachable.add(url + ": " + other.name() + " responds instead");
+                case AgreementReply.Waiting other -> reached.retainAll(other.callers());
+            }
+        }
+        List<String> obstacles = new ArrayList<>();
+        if (!undeclared.isEmpty()) {
+            obstacles.add(needs(undeclared));
+        }
+        if (!unreachable.isEmpty()) {
+            obstacles.add("a new cluster needs all pods to reach each other, but this one cannot reach " + unreachable
+                    + "; if that lasts, check the network policies, the DNS and the chart's clusterDomain, and delete"
+                    + " the pods after you have changed that value");
+        } else if (reached.size() < urls.size()) {
+            obstacles.add(urls.stream().filter(url -> !reached.contains(url)).toList()
+                    + " have not reached all pods yet; their logs say why");
+        }
+        return obstacles.isEmpty() && pod.ordinal() > 0
+                ? List.of(pod.nameOf(0) + " starts the new cluster")
+                : obstacles;
+    }
+
+    private static String needs(List<String> undeclared) {
+        return "a new cluster needs " + undeclared + " to start without data";
+    }
+
     private static StartStep waitFor(PodReply failure) {
         return waitFor(
-                failure instanceof PodReply.Denied(String reason) ? reason : ((PodReply.Unavailable) failure).reason());
+                switch (failure) {
+                    case PodReply.Denied(String reason) -> reason;
+                    case PodReply.Unavailable(String reason) -> reason;
+                    case PodReply.Unformed(List<String> undeclared) -> needs(undeclared);
+                    case PodReply.Replicas _, PodReply.Admitted _, PodReply.Claimed _ ->
+                        throw new IllegalStateException("not a reason to wait: " + failure);
+                });
     }
 
     private static StartStep waitFor(String reason) {

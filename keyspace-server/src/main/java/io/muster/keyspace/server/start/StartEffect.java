@@ -87,10 +87,10 @@ public sealed interface StartEffect<A> extends StartRequest<A> {
         }
     }
 
-    record ClaimBootstrap(int replicas) implements StartEffect<PodReply> {
+    record ClaimBootstrap(int replicas, boolean connected) implements StartEffect<PodReply> {
         @Override
         public CompletableFuture<PodReply> sendTo(StartHost host) {
-            return host.kubernetes().claim(replicas);
+            return host.kubernetes().claim(replicas, connected);
         }
     }
 

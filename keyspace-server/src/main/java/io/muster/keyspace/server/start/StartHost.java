@@ -102,8 +102,10 @@ public interface StartHost {
         /// Gives `Admitted` or `Denied`.
         CompletableFuture<PodReply> admit(MemberIdentity identity, boolean restored);
 
-        /// Gives `Claimed` or `Denied`.
-        CompletableFuture<PodReply> claim(int replicas);
+        /// Gives `Claimed`, `Unformed` or `Denied`.
+        ///
+        /// @param connected whether all pods reach each other, which a new claim needs
+        CompletableFuture<PodReply> claim(int replicas, boolean connected);
     }
 
     /// The protocols of etcd 0.4.

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Drives [StartSequence] for one server whose surroundings a test describes. It has no loop, so a test sees each wait.
@@ -23,6 +24,8 @@ final class ScriptedStart {
     TokenReply token = new TokenReply.Unavailable("connection refused", false);
     PublicationReply publication = PublicationReply.Read.NONE;
     History history = History.BLANK;
+    int replicas = 3;
+    Function<Boolean, PodReply> claim = _ -> new PodReply.Unavailable("connection refused");
 
     final StartSettings settings;
     private ClusterObservation seen = ClusterObservation.nothing();
@@ -103,6 +106,8 @@ final class ScriptedStart {
                         .findFirst();
             case StartQuery.AskWaitingPeers(List<String> urls) ->
                 new StartQuery.Replies(urls.stream().collect(Collectors.toMap(url -> url, this::reply)));
+            case StartQuery.CountReplicas _ -> new PodReply.Replicas(replicas);
+            case StartEffect.ClaimBootstrap(int _, boolean connected) -> claim.apply(connected);
             case StartEffect.Announce _ ->
                 new StartEffect.Callers(waiting.keySet().stream().sorted().toList());
             case StartEffect.SaveAgreement(AgreementState state) -> {

@@ -38,7 +38,7 @@ public final class SecretFile {
     ///
     /// @throws UnusableTls if the file has never been usable
     public synchronized SecretRing load() throws UnusableTls {
-        String now = TlsFiles.stamp(path) + Files.isReadable(path);
+        String now = stampNow();
         if (ring == null) {
             ring = read();
         } else if (!now.equals(stamp) && !isPipe()) {
@@ -53,6 +53,16 @@ public final class SecretFile {
         }
         stamp = now;
         return ring;
+    }
+
+    /// Uses these secrets until the file appears.
+    public synchronized void preload(SecretRing expected) {
+        // In this order, so that a file that appears meanwhile counts as a change.
+        String now = stampNow();
+        if (!Files.exists(path)) {
+            ring = expected;
+            stamp = now;
+        }
     }
 
     /// The current secrets, once [#load] has succeeded.
@@ -82,6 +92,10 @@ public final class SecretFile {
         } catch (IOException _) {
             return false;
         }
+    }
+
+    private String stampNow() {
+        return TlsFiles.stamp(path) + Files.isReadable(path);
     }
 
     // A pipe, such as that of a shell's <(command), can be read only once.

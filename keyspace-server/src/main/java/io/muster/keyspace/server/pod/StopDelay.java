@@ -1,0 +1,142 @@
+package io.muster.keyspace.server.pod;
+
+import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.condition.JobStatus;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.config.PodSettings;
+import io.muster.keyspace.server.pod.StopRules.Kubernetes;
+import io.muster.keyspace.server.pod.StopRules.Verdict;
+import io.muster.member.Member;
+import io.muster.member.peer.MemberFigures;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps a pod's member running after SIGTERM, for as long as the [StopRules] say.
+record StopDelay(PodSettings pod, Member member, KubernetesApi api, BootstrapRecord record) {
+    private static final Logger LOG = LoggerFactory.getLogger(StopDelay.class);
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration RESPONSE_TIME = Duration.ofSeconds(10);
+
+    /// @param entries present with [Kubernetes.Running]
+    private record Reading(Kubernetes kubernetes, Optional<KubernetesApi.Entries> entries) {
+        Reading(Kubernetes kubernetes) {
+            this(kubernetes, Optional.empty());
+        }
+    }
+
+    void await() throws InterruptedException {
+        var rules = new StopRules(pod.ordinal());
+        JobStatus status = member.conditions().add(BackgroundJob.POD_STOP);
+        String remedy =
+                "bring back the other pods, and delete those that need the upgrade to start; kubectl delete pod "
+                        + pod.nameOf(pod.ordinal()) + " --now stops this one regardless";
+        long signalNanos = System.nanoTime();
+        String logged = "";
+        // Under load, every member lacks the latest entries, so the index is that of the round before.
+        long index = member.status().index();
+        while (!member.gone().isDone()) {
+            Reading reading = read();
+            StopRules.Voters voters = voters(reading.kubernetes(), index);
+            index = member.status().index();
+            switch (rules.next(Duration.ofNanos(System.nanoTime() - signalNanos), reading.kubernetes(), voters)) {
+                case Verdict.Stop _ -> {
+                    return;
+                }
+                case Verdict.TakeTurn _ -> {
+                    if (takeTurn(reading.entries().orElseThrow())) {
+                        return;
+                    }
+                    status.failed("this pod cannot record its stop in the ConfigMap " + pod.set(), remedy);
+                }
+                case Verdict.Stay(String reason) -> {
+                    status.failed("this pod is told to stop, but " + reason, remedy);
+                    if (!reason.equals(logged)) {
+                        LOG.warn("not stopping yet: {}", reason);
+                        logged = reason;
+                    }
+                }
+            }
+            Thread.sleep(POLL);
+        }
+    }
+
+    private Reading read() throws InterruptedException {
+        try {
+            int replicas = api.replicas();
+            KubernetesApi.Intent intent = api.intent();
+            if (replicas == 0 || intent.ending() || api.isLosingNamespace()) {
+                return new Reading(new Kubernetes.FullStop());
+            }
+            boolean stays = pod.ordinal() < replicas;
+            // The removals wait for a staying pod to get its data again.
+            boolean shrinking = !stays || (hasSurplus(replicas) && !api.isLosingVolume(pod.ordinal()));
+            KubernetesApi.Entries entries = api.read();
+            return new Reading(
+                    new Kubernetes.Running(
+                            replicas, shrinking, stays && intent.replacesPod(), record.turnOfOther(entries)),
+                    Optional.of(entries));
+        } catch (KubernetesApi.Refusal _) {
+            return new Reading(new Kubernetes.Refused());
+        } catch (IOException _) {
+            return new Reading(new Kubernetes.Unavailable());
+        }
+    }
+
+    // A member that is removed from the list votes until the group has dropped it.
+    private boolean hasSurplus(int replicas) {
+        List<MemberInfo> listed = member.members();
+        return listed.stream().anyMatch(each -> pod.ordinalOf(each) >= replicas)
+                || !listed.stream().map(MemberInfo::id).toList().containsAll(member.voters());
+    }
+
+    // A connection can outlast a frozen member or a lost node, so each voter is asked.
+    private StopRules.Voters voters(Kubernetes kubernetes, long index) {
+        Set<Long> ids = kubernetes instanceof Kubernetes.FullStop ? Set.of() : member.voters();
+        Map<MemberInfo, CompletableFuture<Optional<MemberFigures>>> responses = new LinkedHashMap<>();
+        List<String> silent = new ArrayList<>();
+        List<String> behind = new ArrayList<>();
+        for (long id : ids) {
+            if (id != member.id()) {
+                member.members().stream()
+                        .filter(listed -> listed.id() == id)
+                        .findFirst()
+                        .ifPresentOrElse(
+                                voter -> responses.put(voter, ask(voter)), () -> silent.add(Long.toHexString(id)));
+            }
+        }
+        responses.forEach((voter, response) -> {
+            Optional<MemberFigures> figures = response.join();
+            String name = voter.name().isEmpty() ? voter.hexId() : voter.name();
+            if (figures.isEmpty()) {
+                silent.add(name);
+            } else if (figures.get().index() < index || figures.get().damaged() || member.awaitsRepair(voter.id())) {
+                behind.add(name);
+            }
+        });
+        return new StopRules.Voters(ids.size(), ids.contains(member.id()), silent, behind);
+    }
+
+    private CompletableFuture<Optional<MemberFigures>> ask(MemberInfo voter) {
+        return member.figures(voter)
+                .exceptionally(_ -> Optional.empty())
+                .completeOnTimeout(Optional.empty(), RESPONSE_TIME.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private boolean takeTurn(KubernetesApi.Entries read) throws InterruptedException {
+        try {
+            return record.takeTurn(read);
+        } catch (IOException _) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.muster.keyspace.server.pod;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Decides when a pod that has got SIGTERM may stop. It does no I/O and reads no clock.
+///
+/// A StatefulSet with parallel pods begins an upgrade at its last pod even while another is down, and no
+/// disruption budget applies to that. It continues only once that pod has stopped, so a pod that stays holds
+/// up the upgrade. Pods that are told to stop together take turns: each reads the turn, then asks the voters,
+/// and then takes the turn unless it has changed.
+final class StopRules {
+    private static final Duration REMOVAL_TIME = Duration.ofSeconds(100);
+    // A removed member learns of its removal when it connects again, which it tries twice a second.
+    private static final Duration NOTICE_TIME = Duration.ofSeconds(3);
+    // An uninstallation deletes the service account, but an API server that starts refuses it too.
+    private static final Duration REFUSAL_TIME = Duration.ofSeconds(30);
+    // A pod has stopped this long after it took its turn, even if it never returns to say so.
+    private static final Duration TURN_TIME = Duration.ofSeconds(30);
+    // Longer than a member takes to close.
+    private static final Duration STAGGER = Duration.ofSeconds(15);
+    // For a member that has just started to connect.
+    private static final Duration CONNECTION_TIME = Duration.ofSeconds(15);
+    // For the kubelet to restart a member that crashes while this one stays.
+    private static final Duration RESTART_TIME = Duration.ofMinutes(5);
+
+    /// A pod's permission to stop.
+    ///
+    /// @param id differs for each permission
+    record Turn(String pod, String id) {}
+
+    /// What the Kubernetes API shows.
+    sealed interface Kubernetes {
+        /// All pods stop, and no member takes their place.
+        record FullStop() implements Kubernetes {}
+
+        /// The StatefulSet goes on.
+        ///
+        /// @param shrinking whether a scale-down has yet to remove members, and may need this one's vote
+        /// @param upgrade whether an upgrade replaces this pod
+        /// @param turn the latest one, unless it was this pod's
+        record Running(int replicas, boolean shrinking, boolean upgrade, Optional<Turn> turn) implements Kubernetes {}
+
+        record Refused() implements Kubernetes {}
+
+        record Unavailable() implements Kubernetes {}
+    }
+
+    /// The voters, as this member sees them.
+    ///
+    /// @param votes whether this member is one of them
+    /// @param silent the names of the others that do not respond
+    /// @param behind the names of the others that respond, but lack entries
+    record Voters(int count, boolean votes, List<String> silent, List<String> behind) {
+        int quorum() {
+            return count / 2 + 1;
+        }
+
+        List<String> missing() {
+            return Stream.concat(silent.stream(), behind.stream()).sorted().toList();
+        }
+    }
+
+    sealed interface Verdict {
+        record Stop() implements Verdict {}
+
+        /// Stop once the turn is taken.
+        record TakeTurn() implements Verdict {}
+
+        record Stay(String reason) implements Verdict {}
+    }
+
+    private final int ordinal;
+
+    // Times are measured from the signal.
+    private Duration notRefusedAt = Duration.ZERO;
+    private Duration availableAt = Duration.ZERO;
+    private Duration noticedAt = Duration.ZERO;
+    private Duration hopelessAt = CONNECTION_TIME;
+    private Duration turnEndsAt = Duration.ZERO;
+    private Optional<Turn> turn = Optional.empty();
+
+    StopRules(int ordinal) {
+        this.ordinal = ordinal;
+    }
+
+    /// @param now the time since the signal
+    /// @param voters observed after `kubernetes`
+    Verdict next(Duration now, Kubernetes kubernetes, Voters voters) {
+        note(now, kubernetes, voters);
+        return switch (kubernetes) {
+            case Kubernetes.FullStop _ -> new Verdict.Stop();
+            case Kubernetes.Running running -> inStatefulSet(now, running, voters);
+            case Kubernetes.Refused _ ->
+                isBefore(now, notRefusedAt.plus(REFUSAL_TIME))
+                        ? new Verdict.Stay("the Kubernetes API refuses the service account")
+                        : new Verdict.Stop();
+            // Without turns, the pods go in the order of their ordinals.
+            case Kubernetes.Unavailable _ ->
+                isBefore(now, availableAt.plus(STAGGER.multipliedBy(ordinal + 2L)))
+                        ? new Verdict.Stay("the Kubernetes API does not respond")
+                        : ofQuorum(now, voters.count(), voters).orElseGet(Verdict.Stop::new);
+        };
+    }
+
+    private void note(Duration now, Kubernetes kubernetes, Voters voters) {
+        if (!(kubernetes instanceof Kubernetes.Refused)) {
+            notRefusedAt = now;
+        }
+        if (voters.count() - voters.silent().size() >= voters.quorum()) {
+            hopelessAt = now.plus(RESTART_TIME);
+        }
+        if (kubernetes instanceof Kubernetes.Running running) {
+            availableAt = now;
+            if (running.shrinking() && isBefore(now, REMOVAL_TIME)) {
+                noticedAt = now.plus(NOTICE_TIME);
+            }
+            if (!running.turn().equals(turn)) {
+                turn = running.turn();
+                turnEndsAt = now.plus(TURN_TIME);
+            }
+        }
+    }
+
+    private Verdict inStatefulSet(Duration now, Kubernetes.Running running, Voters voters) {
+        if (isBefore(now, noticedAt)) {
+            return new Verdict.Stay("a scale-down is removing members");
+        }
+        Optional<Verdict> forced = ofQuorum(now, Math.max(running.replicas(), voters.count()), voters);
+        if (forced.isPresent()) {
+            return forced.get();
+        }
+        if (running.upgrade() && voters.votes() && !voters.missing().isEmpty()) {
+            return new Verdict.Stay(
+                    "an upgrade must not stop a second voter while " + voters.missing() + " are down or behind");
+        }
+        return turn.filter(
+                        other -> isBefore(now, turnEndsAt) && !voters.silent().contains(other.pod()))
+                .<Verdict>map(other -> new Verdict.Stay(other.pod() + " stops first"))
+                .orElseGet(Verdict.TakeTurn::new);
+    }
+
+    /// Empty if the quorum can spare this member, provided that no other one stops.
+    private Optional<Verdict> ofQuorum(Duration now, int size, Voters voters) {
+        // One or two members lose their quorum in any stop. A lost quorum may need the new pods to recover.
+        if (size <= 2 || !isBefore(now, hopelessAt)) {
+            return Optional.of(new Verdict.Stop());
+        }
+        // A member without a vote still needs a turn, because the others may already count on its promotion.
+        if (!voters.votes() || voters.count() - 1 - voters.missing().size() >= voters.quorum()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Verdict.Stay("the quorum needs this member "
+                + (voters.missing().isEmpty()
+                        ? "until more pods have joined"
+                        : "while " + voters.missing() + " are down or behind")));
+    }
+
+    private static boolean isBefore(Duration now, Duration end) {
+        return now.compareTo(end) < 0;
+    }
+}

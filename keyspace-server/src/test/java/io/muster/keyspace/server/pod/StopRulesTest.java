@@ -1,0 +1,127 @@
+package io.muster.keyspace.server.pod;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.keyspace.server.pod.StopRules.Kubernetes;
+import io.muster.keyspace.server.pod.StopRules.Turn;
+import io.muster.keyspace.server.pod.StopRules.Verdict;
+import io.muster.keyspace.server.pod.StopRules.Voters;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class StopRulesTest {
+    private static final int DAY = 86_400;
+    private static final Verdict STOP = new Verdict.Stop();
+    private static final Verdict TAKE_TURN = new Verdict.TakeTurn();
+    private static final Verdict NEEDED =
+            new Verdict.Stay("the quorum needs this member while [db-0] are down or behind");
+
+    private final StopRules rules = new StopRules(2);
+
+    @Test
+    void aNeededVoterStaysUntilTheOtherHasCaughtUp() {
+        assertEquals(NEEDED, at(0, running(3), voters(3, "db-0")));
+        assertEquals(NEEDED, at(DAY, running(3), voters(3, "db-0")));
+        assertEquals(NEEDED, at(DAY + 1, running(3), new Voters(3, true, List.of(), List.of("db-0"))));
+        assertEquals(TAKE_TURN, at(DAY + 2, running(3), voters(3)));
+    }
+
+    @Test
+    void onlyAnUpgradeWaitsForAVoterThatTheQuorumCanSpare() {
+        assertEquals(TAKE_TURN, at(0, running(5), voters(5, "db-0")));
+        var upgrade = new Kubernetes.Running(5, false, true, Optional.empty());
+        assertEquals(
+                new Verdict.Stay("an upgrade must not stop a second voter while [db-0] are down or behind"),
+                at(1, upgrade, voters(5, "db-0")));
+        assertEquals(TAKE_TURN, at(2, upgrade, voters(5)));
+    }
+
+    @Test
+    void aPodWaitsForTheTurnOfAnotherUntilThatHasStoppedOrTheTurnExpires() {
+        Verdict waits = new Verdict.Stay("db-0 stops first");
+        assertEquals(waits, at(0, withTurn(3, "a"), voters(3)));
+        assertEquals(NEEDED, at(1, withTurn(3, "a"), voters(3, "db-0")));
+        assertEquals(TAKE_TURN, at(2, withTurn(5, "a"), voters(5, "db-0")));
+        assertEquals(TAKE_TURN, at(30, withTurn(3, "a"), voters(3)));
+        assertEquals(waits, at(31, withTurn(3, "b"), voters(3)));
+    }
+
+    @Test
+    void nobodyWaitsForAQuorumThatNoStopCanKeep() {
+        assertEquals(STOP, at(0, new Kubernetes.FullStop(), voters(3, "db-0")));
+        assertEquals(STOP, at(0, running(1), voters(1)));
+        assertEquals(STOP, at(0, running(2), voters(2)));
+        assertEquals(TAKE_TURN, at(0, running(3), new Voters(3, false, List.of("db-0"), List.of())));
+        assertEquals(
+                new Verdict.Stay("the quorum needs this member until more pods have joined"),
+                at(0, running(3), voters(2)));
+    }
+
+    @Test
+    void aQuorumThatWasLostBeforeTheSignalHoldsNoPod() {
+        assertEquals(
+                Verdict.Stay.class,
+                at(14, running(3), voters(3, "db-0", "db-1")).getClass());
+        assertEquals(STOP, at(15, running(3), voters(3, "db-0", "db-1")));
+    }
+
+    @Test
+    void aPodThatStaysOutlastsTheRestartOfAnother() {
+        assertEquals(NEEDED, at(DAY, running(3), voters(3, "db-0")));
+        assertEquals(
+                Verdict.Stay.class,
+                at(DAY + 299, running(3), voters(3, "db-0", "db-1")).getClass());
+        assertEquals(STOP, at(DAY + 300, running(3), voters(3, "db-0", "db-1")));
+    }
+
+    @Test
+    void aScaleDownKeepsTheVotesAndLetsTheRemovedLearnOfIt() {
+        Verdict waits = new Verdict.Stay("a scale-down is removing members");
+        assertEquals(waits, at(0, new Kubernetes.Running(1, true, false, Optional.empty()), voters(3)));
+        assertEquals(waits, at(2, running(1), voters(1)));
+        assertEquals(STOP, at(3, running(1), voters(1)));
+    }
+
+    @Test
+    void aScaleDownThatIsStuckKeepsOnlyNeededVoters() {
+        var shrinking = new Kubernetes.Running(1, true, false, Optional.empty());
+        assertEquals(NEEDED, at(200, shrinking, voters(3, "db-0")));
+        assertEquals(TAKE_TURN, at(201, shrinking, voters(3)));
+    }
+
+    @Test
+    void anUninstallationEndsTheWaitButABriefRefusalDoesNot() {
+        assertEquals(NEEDED, at(100, running(3), voters(3, "db-0")));
+        assertEquals(
+                Verdict.Stay.class,
+                at(129, new Kubernetes.Refused(), voters(3, "db-0")).getClass());
+        assertEquals(STOP, at(130, new Kubernetes.Refused(), voters(3, "db-0")));
+    }
+
+    @Test
+    void withoutTheApiPodsGoOneAfterTheOtherUnlessTheyAreNeeded() {
+        var down = new Kubernetes.Unavailable();
+        assertEquals(STOP, new StopRules(1).next(Duration.ofSeconds(45), down, voters(3)));
+        assertEquals(new Verdict.Stay("the Kubernetes API does not respond"), at(59, down, voters(3)));
+        assertEquals(NEEDED, at(DAY, down, voters(3, "db-0")));
+        assertEquals(STOP, at(DAY + 1, down, voters(3)));
+    }
+
+    private Verdict at(int seconds, Kubernetes kubernetes, Voters voters) {
+        return rules.next(Duration.ofSeconds(seconds), kubernetes, voters);
+    }
+
+    private static Kubernetes running(int replicas) {
+        return new Kubernetes.Running(replicas, false, false, Optional.empty());
+    }
+
+    private static Kubernetes withTurn(int replicas, String id) {
+        return new Kubernetes.Running(replicas, false, false, Optional.of(new Turn("db-0", id)));
+    }
+
+    private static Voters voters(int count, String... silent) {
+        return new Voters(count, true, List.of(silent), List.of());
+    }
+}
