@@ -66,12 +66,6 @@ lose_volumes() {
     delete_pods "$@"
 }
 
-# Pods that stop in order would keep the quorum.
-lose_volumes_at_once() {
-    quietly kubectl delete pvc --wait=false "${@/#/data-}"
-    delete_pods_by --now "$@"
-}
-
 pid_of() {
     local pid
     for pid in $(pgrep --uid 10000 --exact etcd); do ! grep -qz "^ETCD_NAME=$1$" "/proc/$pid/environ" || echo "$pid"; done
@@ -80,7 +74,7 @@ pid_of() {
 secrets() { kubectl get secret muster app-etcd -o 'jsonpath={.items[*].metadata.uid} {.items[*].data}'; }
 
 # As Argo CD does it, without Helm's view of the cluster.
-sync() { helm template muster $chart --values values.yaml "$@" | quietly kubectl apply -f -; }
+apply_chart() { helm template muster $chart --values values.yaml "$@" | quietly kubectl apply -f -; }
 
 set_maintenance() {
     upgrade --set "maintenance=$1"
@@ -122,7 +116,7 @@ upgrade --set image.tag=mistyped
 await has_logged muster-2 'not stopping yet: the quorum needs this member while .muster-0.'
 await has_written $(($(wc -l <acknowledged) + 20))
 [ -n "$(pid_of muster-2)" ]
-upgrade --set image.tag=next,podAnnotations.corrected=image
+upgrade --set image.tag=next
 quietly kubectl uncordon node
 check 3 "an upgrade with a mistyped image while a pod is down"
 
@@ -166,7 +160,9 @@ check 1 "3 to 1 replica, while that one loses its volume"
 upgrade --set replicas=3
 check 3 "1 to 3 replicas again"
 
-lose_volumes_at_once muster-0 muster-1
+# Otherwise the pods would stop one at a time, and keep the quorum.
+quietly kubectl delete pvc --wait=false data-muster-{0,1}
+delete_pods_by --now muster-0 muster-1
 await has_logged muster-0 'waiting to join: .*https://muster-2'
 await has_logged muster-1 'waiting to join: .*https://muster-2'
 # The survivor may lack the writes that only the other two had acknowledged.
@@ -179,10 +175,11 @@ await kubectl exec muster-2 -- etcdctl recover --data-dir /var/lib/etcd/data --y
 set_maintenance false
 check 3 "two lost volumes, and the manual's recovery"
 
-lose_volumes_at_once muster-0 muster-1 muster-2
+upgrade --set replicas=0
+await has_no_pods
+quietly kubectl delete pvc data-muster-{0,1,2}
 quietly kubectl delete configmap muster
-upgrade
-delete_pods muster-0 muster-1 muster-2
+upgrade --set replicas=3
 for pod in muster-{0,1,2}; do await has_logged "$pod" 'shows that a cluster exists'; done
 set_maintenance true
 await kubectl exec muster-0 -- sh -c 'etcdctl backup restore --backup-url "$ETCD_BACKUP_URL" --data-dir "$ETCD_DATA_DIR" \
@@ -194,13 +191,13 @@ check 3 "three lost volumes and a lost ConfigMap, and a restore of the backup"
 before=$(secrets)
 quietly helm uninstall muster
 await has_no_pods
-sync
+apply_chart
 check 3 "an installation by kubectl apply, on the same volumes"
 record=$(field configmap/muster '{.data.cluster}')
 [ -n "$record" ]
-sync
+apply_chart
 [ "$(field configmap/muster '{.data.cluster}')" = "$record" ]
-sync --set image.tag=next
+apply_chart --set image.tag=next
 check 3 "two syncs by kubectl apply, the second with an upgrade"
 [ "$(secrets)" = "$before" ]
 
