@@ -208,6 +208,7 @@ final class Simulation {
                     DELETE_TOKEN,
                     REPEAT_TOKEN,
                     SEIZE_TOKEN,
+                    HOOK,
                     ROLL,
                     DOCTOR -> world.tell("left out, because the schedule has no machines: " + move.text());
             case BLACKOUT -> {
