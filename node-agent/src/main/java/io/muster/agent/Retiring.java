@@ -7,11 +7,13 @@ import io.muster.host.process.StartFailure;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerMode;
 import io.muster.keyspace.server.join.MembershipClient.RequestRefused;
+import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.member.cluster.LeaveProtocol;
 import io.muster.member.cluster.LeaveProtocol.LeaveOrder;
 import io.muster.member.cluster.LeaveProtocol.Roster;
 import io.muster.storage.MemberIdentity;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -41,6 +43,7 @@ final class Retiring {
     }
 
     void run() throws CommandFailed, IOException, StepFailed, StartFailure, InterruptedException {
+        awaitKnownRole();
         if (own.identity().isEmpty()) {
             own.fleet().drain(own.service().isActive());
         }
@@ -60,6 +63,38 @@ final class Retiring {
         own.fleet().drain(false);
         own.service().endOverride();
         own.progress().accept("this machine has retired, and stays out after a reboot. To return: node-agent join");
+    }
+
+    // Only a machine without a vote may stop without the leader's consent, and missing data does not prove that. The
+    // directory is also empty for a moment while a spare becomes a member.
+    private void awaitKnownRole() throws CommandFailed, IOException, StepFailed, StartFailure, InterruptedException {
+        while (own.identity().isEmpty()) {
+            Optional<String> unknown = unknownServer();
+            if (unknown.isEmpty()) {
+                return;
+            }
+            String reason =
+                    unknown.get() + ", but " + own.config().dataDir() + " holds no member; set ETCD_DATA_DIR in "
+                            + own.service().name() + " to the server's directory, or stop a server that has no member";
+            if (deadline.hasPassed()) {
+                throw new CommandFailed("cannot retire, and nothing was changed: " + reason);
+            }
+            own.progress().accept("waiting: " + reason);
+            Thread.sleep(OwnMember.POLL_INTERVAL);
+        }
+    }
+
+    // The unit is not active while its server waits for a cluster.
+    private Optional<String> unknownServer() throws IOException, StepFailed, StartFailure, InterruptedException {
+        Path dataDir = own.config().dataDir();
+        if (own.service().isActive()
+                && !ClusterFile.isProxy(dataDir)
+                && ClusterFile.peek(dataDir).isEmpty()) {
+            return Optional.of(own.service().name() + " runs");
+        }
+        return own.config().mode() == ServerMode.PROXY
+                ? Optional.empty()
+                : own.client().occupiedPeerUrl().map(url -> "a member runs at " + url);
     }
 
     private void remove(MemberIdentity self)

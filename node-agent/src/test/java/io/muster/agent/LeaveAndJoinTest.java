@@ -297,6 +297,25 @@ class LeaveAndJoinTest {
         assertFalse(spare.isRunning());
     }
 
+    @Test
+    void aHookDoesNotTakeAVoterWhoseDataItMissesForASpare() throws Exception {
+        // As if a start script gave the server another data directory.
+        a.configure(cluster + " ETCD_DATA_DIR=" + directory.resolve("empty"));
+        assertRefused("etcd2.service runs, but", () -> retire(a, Duration.ZERO));
+        assertTrue(a.isRunning());
+        assertTrue(runsFleet(a));
+
+        // As if the member ran in a container, outside the unit.
+        MemberHost outside = host("outside");
+        outside.configure(cluster + " ETCD_NAME=b ETCD_INITIAL_ADVERTISE_PEER_URLS=" + b.peerUrl);
+        assertRefused("a member runs at " + b.peerUrl, () -> retire(outside, Duration.ZERO));
+
+        MemberHost unused = host("unused");
+        unused.configure(cluster + ",unused=" + unused.peerUrl);
+        retire(unused, TIMEOUT);
+        assertPrinted("this machine has retired");
+    }
+
     private void holdRebootLock(String machine) throws Exception {
         String held = "{\"semaphore\":0,\"max\":1,\"holders\":[\"%s\"]}".formatted(machine);
         send(a, "PUT", LOCK + "?value=" + URLEncoder.encode(held, StandardCharsets.UTF_8), "");

@@ -114,6 +114,15 @@ public final class MembershipClient implements AutoCloseable {
         }
     }
 
+    /// One of the server's own peer URLs at which a member responds.
+    public Optional<String> occupiedPeerUrl() throws StartFailure, InterruptedException {
+        try (WebClient http = BootstrapHttp.toPeers(toPeers())) {
+            return PeerProbe.responding(PeerProbe.at(http, config.peerUrls())).stream()
+                    .map(PeerProbe::url)
+                    .findFirst();
+        }
+    }
+
     private List<String> clientUrls(List<MemberInfo> peers, long clusterId, long self)
             throws StartFailure, InterruptedException {
         try (WebClient http = BootstrapHttp.toPeers(toPeers())) {
