@@ -1,7 +1,7 @@
 # Called by ./muster setup: installs what `./muster test --all`, the benchmarks and `./muster package` need.
 set -eu
 packages="chromium chromium-driver curl dbus-daemon debootstrap docker.io docker-compose etcd-client etcd-discovery
-    etcd-server gpg iproute2 nginx-light openssh-client openssh-server openssl patroni postgresql procps prometheus
+    etcd-server gpg haproxy iproute2 nginx-light openssh-client openssh-server openssl patroni postgresql procps prometheus
     python3 python3-etcd python3-idna ruby squashfs-tools strace systemd time vagrant wrk xz-utils"
 
 fail() {

@@ -3,6 +3,7 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -11,6 +12,8 @@ final class Workstation {
 
     static final String SECRET_FILE = "/root/secret";
     static final String WRITER = "/root/writer";
+
+    private static final String SERVICE = "http://10.0.0.9:8087";
 
     private static final String WRITES = """
             n=0
@@ -38,6 +41,23 @@ final class Workstation {
         this.secret = host.shell("etcdctl secret new | tee " + SECRET_FILE);
     }
 
+    private Workstation(SystemdMachines machines, String token, String secret) {
+        this.machines = machines;
+        this.token = token;
+        this.host = machines.discovery();
+        this.secret = secret;
+        host.write(Map.of(SECRET_FILE, secret + "\n"));
+    }
+
+    /// Runs commands of the manual that print a token and then a secret.
+    static Workstation running(SystemdMachines machines, String commands) {
+        String service = machines.startDiscovery();
+        String output = machines.discovery().shell("set -e\n" + commands.replace(SERVICE, service));
+        List<String> lines = output.lines().toList();
+        assertEquals(2, lines.size(), output);
+        return new Workstation(machines, lines.getFirst(), lines.getLast());
+    }
+
     /// curl with the certificate in a directory.
     static String curl(String directory) {
         return "curl -fsS --cacert %s/ca.pem --cert %<s/cert.pem --key %<s/key.pem".formatted(directory);
@@ -45,7 +65,7 @@ final class Workstation {
 
     /// Fills in the user-data of the manual.
     String complete(String userData) {
-        return userData.replace("http://10.0.0.9:8087/<token>", token).replace("<secret>", secret);
+        return userData.replace(SERVICE + "/<token>", token).replace("<secret>", secret);
     }
 
     /// Runs etcdctl with the secret against the first machine. It is repeated, because a busy host causes elections.
