@@ -29,6 +29,7 @@ class VagrantMachinesIT {
     private static final String IMAGE =
             "muster-test-vagrant:" + ProcessHandle.current().pid();
     private static final List<String> MACHINES = List.of("core-01", "core-02", "core-03");
+    private static final String V3 = "ETCDCTL_API=3 etcdctl --dial-timeout=30s --command-timeout=60s";
 
     @TempDir
     private Path directory;
@@ -77,7 +78,7 @@ class VagrantMachinesIT {
         run("vagrant", "up", "--provider=docker");
         assertHealthy("core-03");
         on("core-01", "curl -fL http://127.0.0.1:4001/v2/keys/message -XPUT -d value=Hello");
-        on("core-01", "ETCDCTL_API=3 etcdctl put /v3 kept");
+        on("core-01", V3 + " put /v3 kept");
         Path token = directory.resolve("vagrant/.vagrant/muster/token");
         String before = Files.readString(token);
 
@@ -90,7 +91,7 @@ class VagrantMachinesIT {
             assertContains("\"Hello\"", on(machine, "curl -fL http://127.0.0.1:2379/v2/keys/message"));
         }
         assertEquals(before, Files.readString(token));
-        assertContains("kept", on("core-02", "ETCDCTL_API=3 etcdctl get /v3"));
+        assertContains("kept", on("core-02", V3 + " get /v3"));
         assertContains(
                 "does not change /_coreos.com/fleet",
                 on("core-02", "curl 'http://127.0.0.1:4001/v2/keys/_coreos.com?recursive=true' -XDELETE"));
@@ -116,7 +117,7 @@ class VagrantMachinesIT {
     }
 
     private void assertHealthy(String machine) throws IOException {
-        String health = on(machine, "etcdctl cluster-health");
+        String health = on(machine, "etcdctl --timeout=30s --total-timeout=60s cluster-health");
         List<String> members =
                 health.lines().filter(line -> line.startsWith("member ")).toList();
         assertEquals(MACHINES.size(), members.size(), health);
