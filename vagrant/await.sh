@@ -20,14 +20,15 @@ left() { echo $((deadline > SECONDS ? deadline - SECONDS : 1)); }
 
 # The token leads nowhere if the first machine is down, if members of release 0.3.0 would have to restore it, or if the
 # user-data has no `join: auto`.
-if [ -n "$others" ]; then
-    until [ "$(member ActiveState)" != activating ] || [ $SECONDS -ge 60 ]; do sleep 1; done
-    if [ "$(member ActiveState)" = activating ] && { [ "$(member NRestarts)" != 0 ] ||
+while [ -n "$others" ] && [ "$(member ActiveState)" = activating ] && [ $SECONDS -lt $deadline ]; do
+    if [ $SECONDS -ge 60 ] && { [ "$(member NRestarts)" != 0 ] ||
         ! curl --fail --silent --noproxy '*' --max-time 20 --output /dev/null "$token_url/_config/size"; }; then
         echo "the member does not start through its token; joining $others"
-        node-agent join "$others" || true # the status below has the result
+        # The others may still be starting.
+        node-agent join --timeout="$(left)" "$others" || sleep 10
     fi
-fi
+    sleep 2
+done
 
 if ! node-agent status --wait --timeout="$(left)" | sed -u '/^done /d'; then
     # Samples for CoreOS start units that Debian lacks, such as flanneld. Their cluster still forms.
