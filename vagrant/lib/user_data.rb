@@ -13,6 +13,7 @@ module Muster
     IN_UNITS = /^(?!\s*[#;]).*(ETCD_(DISCOVERY|INITIAL_CLUSTER|DISCOVERY_SRV|PEERS|PEERS_FILE)=["']?[^\s"']|
                  \s--?(discovery|initial-cluster|discovery-srv|peers|peers-file)[=\s])/x.freeze
     URL_IN_UNITS = %r{^(?!\s*[#;])(.*ETCD_DISCOVERY=["']?)(https?://discovery\.etcd\.io/[^\s"']*|[^\s"']*#{TOKEN})}.freeze
+    EMBEDDED = '/run/muster/coreos.yaml'.freeze
     OWN_ADDRESS = /\$(?:private|public)_ipv4/.freeze
     TUTORIAL_PORTS = [2379, 4001].freeze
     OTHER_LISTENERS = /^(?!\s*[#;]).*(ETCD_LISTEN_|\s--?listen-|config[-_]file|bind[-_]addr)/i.freeze
@@ -57,11 +58,13 @@ module Muster
     def with_join(url)
       return text unless text.include?(url)
 
-      member = value(value(document, 'coreos'), 'etcd2')
+      member = value(coreos, 'etcd2')
       return text if said(member, 'discovery') != url || value(member, 'join') || said(member, 'compat').start_with?('0.4')
       return text unless ['', 'off'].include?(said(member, 'proxy'))
 
       apply([insert(member, 'join', 'auto')])
+    rescue Psych::SyntaxError
+      text # reported by the validation
     end
 
     # The copy in which the shipped client URL is opened on all addresses.
@@ -119,7 +122,6 @@ module Muster
 
     # The sections that configure a member.
     def members
-      coreos = value(document, 'coreos')
       %w[etcd2 etcd].map { |name| value(coreos, name) }.select { |node| node.is_a?(Psych::Nodes::Mapping) }
     end
 
@@ -170,14 +172,28 @@ module Muster
 
     # Whether a member's unit, a drop-in of it or a file of variables names the cluster.
     def named_in_units?
-      units = entries(value(document, 'coreos'), 'units').select { |unit| said(unit, 'name').match?(/\Aetcd(2|-member)?\.service\z/) }
+      units = entries(coreos, 'units').select { |unit| said(unit, 'name').match?(/\Aetcd(2|-member)?\.service\z/) }
       texts = (units + units.flat_map { |unit| entries(unit, 'drop-ins') }).map { |entry| said(entry, 'content') }
       files = entries(document, 'write-files').select { |file| said(file, 'path').include?('etcd') }
       (texts + files.map { |file| said(file, 'content') }).any? { |content| content.match?(IN_UNITS) }
     end
 
-    def document
-      parsed = Psych.parse(text)
+    def coreos
+      value(document, 'coreos') || value(embedded, 'coreos')
+    end
+
+    # The document in the entry of write_files that cloud-init's users have. Only a literal block keeps the lines and
+    # columns that edits need.
+    def embedded
+      block = value(entries(document, 'write-files').find { |file| said(file, 'path') == EMBEDDED }, 'content')
+      return unless block.is_a?(Psych::Nodes::Scalar) && block.style == Psych::Nodes::Scalar::LITERAL
+
+      first = block.start_line + 1
+      document(("\n" * first) + text[offset(first, 0)...offset(block.end_line, block.end_column)].to_s)
+    end
+
+    def document(source = text)
+      parsed = Psych.parse(source)
       parsed && parsed.root
     end
 

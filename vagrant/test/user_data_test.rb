@@ -85,6 +85,27 @@ class UserDataTest < Minitest::Test
     end
   end
 
+  def test_a_syntax_error_is_left_to_the_validation
+    ["#cloud-config\ncoreos: [ #{URL}\n", embed("coreos: [ #{URL}\n")].each do |text|
+      assert_equal text, Muster::UserData.new(text).with_join(URL)
+      assert_equal text, copy(text)
+    end
+  end
+
+  def test_a_section_in_write_files_is_edited_like_one_at_the_top_level
+    section = "coreos:\n  etcd2:\n    cluster-secret: <secret>\n    listen-client-urls: https://$private_ipv4:2379\n"
+    edited = all_edits("#cloud-config\n#{section}")
+    assert_match(/join: auto\n.*cluster-size: 5\n.*discovery: #{URL}\n.*cluster-secret: s\n/, edited)
+
+    ['', "  permissions: '0600'\nhostname: a\n"].each do |rest|
+      assert_equal embed(edited.lines.drop(1).join) + rest, all_edits(embed(section) + rest)
+    end
+    assert_equal embed(edited.lines.drop(1).join).chomp, all_edits(embed(section).chomp)
+    assert_equal [2379, 4001], Muster::UserData.new(embed(section)).loopback_ports
+    elsewhere = embed(section).sub('/run/muster', '/etc')
+    assert_equal elsewhere, all_edits(elsewhere)
+  end
+
   def test_the_proxy_never_takes_a_port_of_the_member
     { 'https://$private_ipv4:2379' => [2379, 4001], 'https://0.0.0.0:2379' => [4001], 'https://[::]:2379' => [4001],
       'https://$private_ipv4:2379,https://localhost:2379,https://:4001' => [], '' => [],
@@ -105,6 +126,15 @@ class UserDataTest < Minitest::Test
   end
 
   private
+
+  def embed(section)
+    "#cloud-config\nwrite_files:\n- path: /run/muster/coreos.yaml\n  content: |\n#{section.gsub(/^/, '    ')}"
+  end
+
+  def all_edits(text)
+    [[:with_secret, 's'], [:with_discovery, URL], [:with_size, 5, URL], [:with_join, URL]]
+      .inject(text) { |before, edit| Muster::UserData.new(before).public_send(*edit) }
+  end
 
   def secure(urls)
     Muster::UserData.new("#cloud-config\ncoreos:\n  etcd2:\n    cluster-secret: x\n    listen-client-urls: #{urls}\n")
