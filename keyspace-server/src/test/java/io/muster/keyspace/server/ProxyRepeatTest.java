@@ -17,6 +17,7 @@ import io.muster.grpc.client.V3Channel;
 import io.muster.grpc.client.V3Channel.Reply;
 import io.muster.grpc.v3.HealthCheckRequest;
 import io.muster.grpc.v3.HealthCheckResponse;
+import io.muster.grpc.v3.HealthCheckResponse.ServingStatus;
 import io.muster.grpc.v3.HealthGrpc;
 import io.muster.grpc.v3.KVGrpc;
 import io.muster.grpc.v3.PutRequest;
@@ -58,6 +59,7 @@ class ProxyRepeatTest {
         volatile @Nullable V3Error refusal;
         volatile Metadata metadata = new Metadata();
         volatile boolean hadDeadline;
+        volatile boolean stalled;
 
         Scripted() throws IOException {
             server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -67,7 +69,9 @@ class ProxyRepeatTest {
                         public void check(HealthCheckRequest request, StreamObserver<HealthCheckResponse> out) {
                             V3Error error = refusal;
                             if (error == null) {
-                                out.onNext(HealthCheckResponse.getDefaultInstance());
+                                out.onNext(HealthCheckResponse.newBuilder()
+                                        .setStatus(stalled ? ServingStatus.NOT_SERVING : ServingStatus.SERVING)
+                                        .build());
                                 out.onCompleted();
                             } else {
                                 out.onError(Status.UNAVAILABLE
@@ -96,6 +100,8 @@ class ProxyRepeatTest {
             hadDeadline = Context.current().getDeadline() != null;
             if (crashNext.getAndSet(false)) {
                 server.shutdownNow();
+            } else if (stalled) {
+                out.onError(Status.UNAVAILABLE.withDescription("timed out").asException());
             } else {
                 out.onNext(response);
                 out.onCompleted();
@@ -163,6 +169,28 @@ class ProxyRepeatTest {
                     Reply.Response.class,
                     client.call(RangeRequest.getDefaultInstance()).get());
             assertEquals(List.of(1, 1), List.of(one.calls.get(), other.calls.get()));
+        }
+    }
+
+    @Test
+    void stalledMemberIsLeftUnlessThereIsNoOther() throws Exception {
+        try (V3Channel client = V3Channel.plain(proxy.clientUrl(), LIMIT)) {
+            var put = PutRequest.getDefaultInstance();
+            assertInstanceOf(Reply.Response.class, client.call(put).get());
+            Scripted first = one.calls.get() == 1 ? one : other;
+
+            first.stalled = true;
+            assertInstanceOf(Reply.Status.class, client.call(put).get());
+            Eventually.await("the other member", LIMIT, () -> client.call(put).get(), Reply.Response.class::isInstance);
+
+            one.stalled = true;
+            other.stalled = true;
+            for (int i = 0; i < 2; i++) {
+                assertEquals(
+                        "timed out",
+                        assertInstanceOf(Reply.Status.class, client.call(put).get())
+                                .text());
+            }
         }
     }
 

@@ -62,6 +62,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -267,6 +268,44 @@ class ProxyV3Test {
             assertNotEquals(first, next(watch, WatchResponse.class).getHeader().getMemberId());
             running.close();
             assertEquals("UNAVAILABLE", end(watch).code());
+        }
+    }
+
+    @Test
+    void gatewayCallsGoToAVoterRatherThanALearner() throws Exception {
+        servers.start(member);
+        Place learner = servers.place("learner");
+        String order = "{\"peerURLs\":[\"" + learner.peerUrl() + "\"],\"isLearner\":true}";
+        Eventually.await(
+                "the learner's addition",
+                LIMIT,
+                () -> servers.send("POST", member, "/v3/cluster/member/add", "application/json", order)
+                        .body(),
+                body -> body.contains(learner.peerUrl()) || body.contains("already exists"));
+        // With many URLs, a random choice is almost always the learner.
+        List<String> urls = IntStream.range(1, 20)
+                .mapToObj(i -> "http://127.0.0." + i + ":" + learner.client())
+                .toList();
+        servers.start(
+                learner,
+                SecureServers.initialCluster(member, learner),
+                "--initial-cluster-state=existing",
+                "--listen-client-urls=" + String.join(",", urls),
+                "--advertise-client-urls=" + String.join(",", urls));
+        startProxy("on", member);
+        Eventually.await(
+                "the learner's URLs",
+                LIMIT,
+                () -> servers.get(proxy.clientUrl() + "/v2/config/local/proxy").body(),
+                body -> body.contains(urls.getLast()));
+
+        String put = "{\"key\":\"YQ==\"}";
+        String response = servers.send("POST", proxy, "/v3/kv/put", "application/json", put)
+                .body();
+        assertTrue(response.contains("revision"), response);
+        try (var socket = new GatewaySocket(proxy.clientUrl() + "/v3/watch")) {
+            response = socket.ask(JSON_WATCH);
+            assertTrue(response.contains("\"created\":true"), response);
         }
     }
 

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -217,6 +218,9 @@ public final class ClusterEndpoints implements MemberEndpoints, AutoCloseable {
         }
         List<String> shuffled = new ArrayList<>(clients);
         Collections.shuffle(shuffled);
+        // A learner refuses almost all v3 calls.
+        List<String> ofLearners = urls(cluster.get(), member -> member.learner() ? member.clientUrls() : List.of());
+        shuffled.sort(Comparator.comparing(ofLearners::contains));
         clientUrls = List.copyOf(shuffled);
         failedAt.keySet().retainAll(clients);
         confirm(cluster.get());

@@ -11,6 +11,7 @@ import io.muster.grpc.Refusal;
 import io.muster.grpc.client.EtcdAccess;
 import io.muster.grpc.client.RelayChannel;
 import io.muster.grpc.client.RelayedCall;
+import io.muster.grpc.v3.HealthCheckResponse;
 import io.muster.http.tls.RequestCertificates;
 import io.muster.keyspace.server.proxy.ProxyMeters.Dropped;
 import io.muster.mvcc.api.V3Error;
@@ -34,11 +35,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Finds the member for a gRPC client. It asks with calls that have no effect, so the client's own call is
-/// sent only once, and not to a learner, a member without v3 or a loop. A member with a leader is preferred.
+/// sent only once, and not to a learner, a member without v3 or a loop. It prefers a healthy member:
+/// one that has a leader and is not stalled.
 final class MemberChoice {
     private static final Logger LOG = LoggerFactory.getLogger(MemberChoice.class);
 
     private static final String HEALTH = "grpc.health.v1.Health/Check";
+    private static final ByteString NOT_SERVING = HealthCheckResponse.newBuilder()
+            .setStatus(HealthCheckResponse.ServingStatus.NOT_SERVING)
+            .build()
+            .toByteString();
+    private static final Refusal STALLED = new Refusal(Code.UNAVAILABLE, "the member is stalled");
 
     // A member that takes longer is not given up, but the next one is asked as well.
     private static final Duration HEAD_START = Duration.ofSeconds(1);
@@ -54,7 +61,7 @@ final class MemberChoice {
     /// A member that serves the client.
     ///
     /// @param secrets the cluster secrets from before the connection was made
-    record Found(String endpoint, RelayChannel channel, List<String> secrets, boolean hasLeader) implements Outcome {}
+    record Found(String endpoint, RelayChannel channel, List<String> secrets, boolean healthy) implements Outcome {}
 
     record Refused(Refusal refusal) implements Outcome {}
 
@@ -95,7 +102,7 @@ final class MemberChoice {
         List<CompletableFuture<Outcome>> asked = new ArrayList<>();
         List<Refusal> refusals = new ArrayList<>();
         Found best = null;
-        for (int pending = 0; (pending > 0 || !untried.isEmpty()) && (best == null || !best.hasLeader()); ) {
+        for (int pending = 0; (pending > 0 || !untried.isEmpty()) && (best == null || !best.healthy()); ) {
             String endpoint = untried.poll();
             if (endpoint != null) {
                 Found reused = asked.isEmpty() ? kept : null;
@@ -109,7 +116,7 @@ final class MemberChoice {
             }
             Outcome outcome = outcomes.poll(HEAD_START.toMillis(), TimeUnit.MILLISECONDS);
             if (outcome instanceof Found found) {
-                best = best == null || found.hasLeader() ? found : best;
+                best = best == null || found.healthy() ? found : best;
             } else if (outcome instanceof Refused(Refusal refusal)) {
                 refusals.add(refusal);
             } else if (best != null && untried.isEmpty()) {
@@ -145,7 +152,7 @@ final class MemberChoice {
 
     private Outcome check(Found member, Map<String, String> identity) {
         Refusal refusal = objection(member, identity).orElse(null);
-        if (refusal == null || refusal.text().equals(V3Error.NO_LEADER.text())) {
+        if (refusal == null || refusal.equals(STALLED) || refusal.text().equals(V3Error.NO_LEADER.text())) {
             return new Found(member.endpoint(), member.channel(), member.secrets(), refusal == null);
         }
         member.channel().drain();
@@ -190,9 +197,9 @@ final class MemberChoice {
         try (Allowance memory = new Allowance(responseBytes);
                 RelayedCall call = member.channel().open(method, metadata, true, memory)) {
             call.send(ByteString.EMPTY, true);
-            call.next().ifPresent(MemberChoice::discard);
+            Optional<ByteString> response = call.next().map(MemberChoice::read);
             var _ = call.next();
-            return call.failure();
+            return call.failure().or(() -> response.filter(NOT_SERVING::equals).map(_ -> STALLED));
         } catch (InterruptedException e) {
             return Optional.of(new Refusal(Code.UNAVAILABLE, "no response within the timeout"));
         } finally {
@@ -200,9 +207,9 @@ final class MemberChoice {
         }
     }
 
-    private static void discard(Outgoing.Sliced response) {
+    private static ByteString read(Outgoing.Sliced response) {
         try (response) {
-            var _ = response.next(Integer.MAX_VALUE);
+            return response.next(Integer.MAX_VALUE);
         }
     }
 
