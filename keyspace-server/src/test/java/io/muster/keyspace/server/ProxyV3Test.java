@@ -369,8 +369,12 @@ class ProxyV3Test {
             assertTrue(watch.next().contains(value));
             assertTrue(watch.ask("{\"cancel_request\":{}}").contains("\"canceled\":true"));
 
-            try (var deep = new GatewaySocket(url + "kv/put")) {
-                assertTrue(deep.ask("[".repeat(2000)).contains("\"code\":3"));
+            // The member may end the call in order before the proxy has closed its connection.
+            for (int i = 0; i < 30; i++) {
+                try (var deep = new GatewaySocket(url + "kv/put")) {
+                    String refusal = deep.ask("[".repeat(2000));
+                    assertTrue(refusal.contains("\"code\":3"), refusal);
+                }
             }
             try (var foreign = new GatewaySocket(
                     HttpClient.newHttpClient(),

@@ -113,7 +113,7 @@ final class WebSocketForwarder {
     }
 
     private static void relay(WebSocket client, MemberWebSocket member, @Nullable String protocol, String method) {
-        // The client's last message if the connection to the member ends early; null once the client has left.
+        // The client's last message; null once the client has left, or the member has ended the call.
         AtomicReference<@Nullable V3Error> ending = new AtomicReference<>(LOST);
         try (client) {
             client.accept(protocol);
@@ -122,12 +122,15 @@ final class WebSocketForwarder {
                 while (member.passFrame(client)) {
                     // until the member ends the call
                 }
+                // A rejection still counts: the member also ends the call when this proxy hangs up on it.
+                ending.compareAndSet(LOST, null);
             } catch (IOException _) {
-                V3Error error = ending.get();
-                if (error != null) {
-                    boolean unary = V3MethodTable.isUnary(method);
-                    client.send((unary ? GatewayErrors.ofCall(error) : GatewayErrors.ofStream(error)).getBytes(UTF_8));
-                }
+                // The client is told below.
+            }
+            V3Error error = ending.get();
+            if (error != null) {
+                boolean unary = V3MethodTable.isUnary(method);
+                client.send((unary ? GatewayErrors.ofCall(error) : GatewayErrors.ofStream(error)).getBytes(UTF_8));
             }
         } catch (IOException _) {
             // The client has left.
