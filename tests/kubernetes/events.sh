@@ -74,7 +74,8 @@ pid_of() {
 secrets() { kubectl get secret muster app-etcd -o 'jsonpath={.items[*].metadata.uid} {.items[*].data}'; }
 
 # As Argo CD does it, without Helm's view of the cluster.
-apply_chart() { helm template muster $chart --values values.yaml "$@" | quietly kubectl apply -f -; }
+render() { helm template muster $chart --values values.yaml "$@" 2>>/logs/commands.log; }
+apply_chart() { render "$@" | quietly kubectl apply -f -; }
 
 set_maintenance() {
     upgrade --set "maintenance=$1"
@@ -201,7 +202,7 @@ apply_chart --set image.tag=next
 check 3 "two syncs by kubectl apply, the second with an upgrade"
 [ "$(secrets)" = "$before" ]
 
-helm template muster $chart --values values.yaml | quietly kubectl delete -f -
+render | quietly kubectl delete -f -
 await has_no_pods
 quietly kubectl delete pvc data-muster-0
 quietly kubectl create secret generic own --from-file=cluster-secret=<(field secret/muster '{.data.cluster-secret}' | base64 -d)
