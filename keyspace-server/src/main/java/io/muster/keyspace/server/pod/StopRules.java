@@ -76,11 +76,15 @@ final class StopRules {
 
     // Times are measured from the signal.
     private Duration notRefusedAt = Duration.ZERO;
-    private Duration availableAt = Duration.ZERO;
+    private Duration staggeredFrom = Duration.ZERO;
     private Duration noticedAt = Duration.ZERO;
     private Duration hopelessAt = CONNECTION_TIME;
     private Duration turnEndsAt = Duration.ZERO;
+    private Optional<Duration> takingTurnSince = Optional.empty();
+    // As the API has last shown them.
     private Optional<Turn> turn = Optional.empty();
+    private int replicas;
+    private boolean upgrade;
 
     StopRules(int ordinal) {
         this.ordinal = ordinal;
@@ -90,19 +94,24 @@ final class StopRules {
     /// @param voters observed after `kubernetes`
     Verdict next(Duration now, Kubernetes kubernetes, Voters voters) {
         note(now, kubernetes, voters);
-        return switch (kubernetes) {
-            case Kubernetes.FullStop _ -> new Verdict.Stop();
-            case Kubernetes.Running running -> inStatefulSet(now, running, voters);
-            case Kubernetes.Refused _ ->
-                isBefore(now, notRefusedAt.plus(REFUSAL_TIME))
-                        ? new Verdict.Stay("the Kubernetes API refuses the service account")
-                        : new Verdict.Stop();
-            // Without turns, the pods go in the order of their ordinals.
-            case Kubernetes.Unavailable _ ->
-                isBefore(now, availableAt.plus(STAGGER.multipliedBy(ordinal + 2L)))
-                        ? new Verdict.Stay("the Kubernetes API does not respond")
-                        : ofQuorum(now, voters.count(), voters).orElseGet(Verdict.Stop::new);
-        };
+        Verdict verdict =
+                switch (kubernetes) {
+                    case Kubernetes.FullStop _ -> new Verdict.Stop();
+                    case Kubernetes.Running _ -> inStatefulSet(now, voters);
+                    case Kubernetes.Refused _ ->
+                        isBefore(now, notRefusedAt.plus(REFUSAL_TIME))
+                                ? new Verdict.Stay("the Kubernetes API refuses the service account")
+                                : new Verdict.Stop();
+                    case Kubernetes.Unavailable _ -> withoutApi(now, voters);
+                };
+        if (!(verdict instanceof Verdict.TakeTurn)) {
+            takingTurnSince = Optional.empty();
+            return verdict;
+        }
+        // An API that refuses writes must not hold a pod for its whole grace period.
+        Duration since = takingTurnSince.orElse(now);
+        takingTurnSince = Optional.of(since);
+        return isBefore(now, since.plus(stagger())) ? verdict : new Verdict.Stop();
     }
 
     private void note(Duration now, Kubernetes kubernetes, Voters voters) {
@@ -113,7 +122,9 @@ final class StopRules {
             hopelessAt = now.plus(RESTART_TIME);
         }
         if (kubernetes instanceof Kubernetes.Running running) {
-            availableAt = now;
+            staggeredFrom = now;
+            replicas = running.replicas();
+            upgrade = running.upgrade();
             if (running.shrinking() && isBefore(now, REMOVAL_TIME)) {
                 noticedAt = now.plus(NOTICE_TIME);
             }
@@ -124,17 +135,13 @@ final class StopRules {
         }
     }
 
-    private Verdict inStatefulSet(Duration now, Kubernetes.Running running, Voters voters) {
+    private Verdict inStatefulSet(Duration now, Voters voters) {
         if (isBefore(now, noticedAt)) {
             return new Verdict.Stay("a scale-down is removing members");
         }
-        Optional<Verdict> forced = ofQuorum(now, Math.max(running.replicas(), voters.count()), voters);
+        Optional<Verdict> forced = ofVoters(now, voters);
         if (forced.isPresent()) {
             return forced.get();
-        }
-        if (running.upgrade() && voters.votes() && !voters.missing().isEmpty()) {
-            return new Verdict.Stay(
-                    "an upgrade must not stop a second voter while " + voters.missing() + " are down or behind");
         }
         return turn.filter(
                         other -> isBefore(now, turnEndsAt) && !voters.silent().contains(other.pod()))
@@ -142,15 +149,37 @@ final class StopRules {
                 .orElseGet(Verdict.TakeTurn::new);
     }
 
-    /// Empty if the quorum can spare this member, provided that no other one stops.
-    private Optional<Verdict> ofQuorum(Duration now, int size, Voters voters) {
+    private Verdict withoutApi(Duration now, Voters voters) {
+        if (ofVoters(now, voters).orElse(null) instanceof Verdict.Stay needed) {
+            // All pods that stay see the missing voter return at the same moment.
+            staggeredFrom = now;
+            return needed;
+        }
+        return isBefore(now, staggeredFrom.plus(stagger()))
+                ? new Verdict.Stay("the Kubernetes API does not respond")
+                : new Verdict.Stop();
+    }
+
+    // Without turns, the pods go in the order of their ordinals.
+    private Duration stagger() {
+        return STAGGER.multipliedBy(ordinal + 2L);
+    }
+
+    /// Empty if the other voters can spare this member, provided that no other one stops.
+    private Optional<Verdict> ofVoters(Duration now, Voters voters) {
         // One or two members lose their quorum in any stop. A lost quorum may need the new pods to recover.
-        if (size <= 2 || !isBefore(now, hopelessAt)) {
+        if (Math.max(replicas, voters.count()) <= 2 || !isBefore(now, hopelessAt)) {
             return Optional.of(new Verdict.Stop());
         }
         // A member without a vote still needs a turn, because the others may already count on its promotion.
-        if (!voters.votes() || voters.count() - 1 - voters.missing().size() >= voters.quorum()) {
+        if (!voters.votes()) {
             return Optional.empty();
+        }
+        if (voters.count() - 1 - voters.missing().size() >= voters.quorum()) {
+            return upgrade && !voters.missing().isEmpty()
+                    ? Optional.of(new Verdict.Stay("an upgrade must not stop a second voter while " + voters.missing()
+                            + " are down or behind"))
+                    : Optional.empty();
         }
         return Optional.of(new Verdict.Stay("the quorum needs this member "
                 + (voters.missing().isEmpty()

@@ -106,7 +106,30 @@ class StopRulesTest {
         assertEquals(STOP, new StopRules(1).next(Duration.ofSeconds(45), down, voters(3)));
         assertEquals(new Verdict.Stay("the Kubernetes API does not respond"), at(59, down, voters(3)));
         assertEquals(NEEDED, at(DAY, down, voters(3, "db-0")));
-        assertEquals(STOP, at(DAY + 1, down, voters(3)));
+        // Another pod that has stayed sees the voter return at the same moment.
+        assertEquals(new Verdict.Stay("the Kubernetes API does not respond"), at(DAY + 59, down, voters(3)));
+        assertEquals(STOP, at(DAY + 60, down, voters(3)));
+    }
+
+    @Test
+    void anUpgradeStillWaitsOnceTheApiIsLost() {
+        Verdict waits = at(0, new Kubernetes.Running(5, false, true, Optional.empty()), voters(5, "db-0"));
+        assertEquals(waits, at(DAY, new Kubernetes.Unavailable(), voters(5, "db-0")));
+    }
+
+    @Test
+    void aPodStillWaitsForAReplacementOnceTheApiIsLost() {
+        Verdict waits = at(0, running(3), voters(2));
+        assertEquals(waits, at(DAY, new Kubernetes.Unavailable(), voters(2)));
+    }
+
+    @Test
+    void aTurnThatCannotBeRecordedHoldsNoPodThatTheQuorumCanSpare() {
+        assertEquals(TAKE_TURN, at(0, running(3), voters(3)));
+        assertEquals(NEEDED, at(50, running(3), voters(3, "db-0")));
+        assertEquals(TAKE_TURN, at(100, running(3), voters(3)));
+        assertEquals(TAKE_TURN, at(159, running(3), voters(3)));
+        assertEquals(STOP, at(160, running(3), voters(3)));
     }
 
     private Verdict at(int seconds, Kubernetes kubernetes, Voters voters) {
