@@ -177,6 +177,36 @@ class PodsIT {
         }
     }
 
+    @Test
+    void podsThatWereAllRestoredGenerateTheSecretAndNameAnExpiredToken() throws Exception {
+        writeHosts("members");
+        try (StatefulSetApi api = new StatefulSetApi(directory)) {
+            api.replicas = 1;
+            start(api, 0);
+            awaitMembers(1);
+            etcdctl("snapshot", "save", "keys.db", "--endpoints=" + client(0).base(), "--dial-timeout=60s");
+            terminateAll();
+            Directories.delete(directory.resolve("db-0"));
+            api.deleteEntry("cluster");
+
+            scheme = "https";
+            api.replicas = 2;
+            etcdctl(
+                    "snapshot",
+                    "restore",
+                    "keys.db",
+                    "--data-dir=db-0",
+                    "--name=db-0",
+                    "--initial-advertise-peer-urls=" + peerUrl("db-0"),
+                    "--initial-cluster=db-0=" + peerUrl("db-0") + ",db-1=" + peerUrl("db-1"));
+            api.setTokenExpired(true);
+            ServerProcess restored = start(api, 0);
+            awaitLine(restored, "the service account's token has expired");
+            api.setTokenExpired(false);
+            awaitLine(restored, "created the Secret db");
+        }
+    }
+
     private void writeHosts(String domain) throws IOException {
         DurableFile.write(
                 directory.resolve("hosts"),

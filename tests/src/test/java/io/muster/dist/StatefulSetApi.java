@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.muster.bench.Certificate;
+import io.muster.common.os.DurableFile;
 import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.UnusableTls;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.util.Map;
 final class StatefulSetApi implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String SECRETS = "/api/v1/namespaces/store/secrets";
+    private static final String TOKEN = "any";
 
     volatile int replicas = 3;
     volatile boolean down;
@@ -41,7 +43,7 @@ final class StatefulSetApi implements AutoCloseable {
         Certificate.make(account);
         Files.copy(account.resolve("cert.pem"), account.resolve("ca.crt"));
         Files.writeString(account.resolve("namespace"), "store");
-        Files.writeString(account.resolve("token"), "any");
+        Files.writeString(account.resolve("token"), TOKEN);
         server.setHttpsConfigurator(new HttpsConfigurator(
                 new TlsFiles(account.resolve("cert.pem"), account.resolve("key.pem"), account.resolve("ca.crt"))
                         .context()));
@@ -78,6 +80,11 @@ final class StatefulSetApi implements AutoCloseable {
                 account.toString());
     }
 
+    void setTokenExpired(boolean expired) throws IOException {
+        String claims = Base64.getUrlEncoder().encodeToString("{\"exp\":1}".getBytes(StandardCharsets.UTF_8));
+        DurableFile.write(account.resolve("token"), expired ? "e30." + claims + ".x" : TOKEN, DurableFile.OWNER_ONLY);
+    }
+
     synchronized void deleteEntry(String key) {
         data.remove(key);
         version++;
@@ -103,7 +110,9 @@ final class StatefulSetApi implements AutoCloseable {
                 ? body.at("/metadata/name").asText()
                 : exchange.getRequestURI().getPath().substring(SECRETS.length() + 1);
         ObjectNode stored = secrets.get(name);
-        if (down) {
+        if (!("Bearer " + TOKEN).equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+            respond(exchange, 401, Map.of());
+        } else if (down) {
             respond(exchange, 503, Map.of());
         } else if (method.equals("POST") && stored == null) {
             secrets.put(name, (ObjectNode) body);

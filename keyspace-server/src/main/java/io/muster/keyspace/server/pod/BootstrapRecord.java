@@ -4,6 +4,7 @@ import io.muster.common.os.DurableFile;
 import io.muster.keyspace.server.config.PodSettings;
 import io.muster.keyspace.server.start.PodReply;
 import io.muster.member.cluster.InitialCluster;
+import io.muster.storage.DataDir;
 import io.muster.storage.FilePermissions;
 import io.muster.storage.MemberIdentity;
 import java.io.IOException;
@@ -63,7 +64,10 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
             return Optional.of("a cluster exists, so no new one is generated; create it again with the key "
                     + PodSecret.KEY + ", from your copy, or else from etcdctl secret new");
         }
-        List<String> others = withData(entries, replicas);
+        List<String> others = new ArrayList<>(withData(entries, replicas));
+        if (volume == PodSecret.Volume.RESTORED) {
+            DataDir.inspect(dataDir).orElseThrow().members().forEach(member -> others.remove(member.name()));
+        }
         if (!others.isEmpty()) {
             return Optional.of("a new one needs " + others + " to start without data");
         }

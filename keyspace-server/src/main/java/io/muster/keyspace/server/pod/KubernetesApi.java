@@ -17,6 +17,8 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -196,19 +198,37 @@ final class KubernetesApi implements AutoCloseable {
             throws IOException, InterruptedException {
         String path = pattern.replace("NAMESPACE", accountFile("namespace")).replace("NAME", pod.set());
         String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
-        // The kubelet renews the token.
+        // The kubelet renews the token, but not for a pod that is terminating.
+        String token = accountFile("token");
         WebResponse<byte[]> response =
                 http.send(WebRequest.of(method, URI.create(pod.api() + path), body.isEmpty() ? "" : type, body)
-                        .with(Map.of("Authorization", "Bearer " + accountFile("token")))
+                        .with(Map.of("Authorization", "Bearer " + token))
                         .within(TIMEOUT));
         if (response.status() / 100 != 2 && response.status() != expected) {
             String problem = method + " " + path + " has the status " + response.status();
+            // A refusal would pass for an uninstallation, and stop a member that the quorum needs.
+            if (response.status() == HttpURLConnection.HTTP_UNAUTHORIZED && hasExpired(token)) {
+                throw new IOException(problem + ", because the service account's token has expired");
+            }
             throw (response.status() == HttpURLConnection.HTTP_UNAUTHORIZED
                             || response.status() == HttpURLConnection.HTTP_FORBIDDEN)
                     ? new Refusal(problem + "; check the service account and its Role")
                     : new IOException(problem);
         }
         return JSON.readTree(response.body());
+    }
+
+    private static boolean hasExpired(String token) {
+        String[] parts = token.split("\\.", -1);
+        try {
+            return parts.length == 3
+                    && JSON.readTree(Base64.getUrlDecoder().decode(parts[1]))
+                                    .path("exp")
+                                    .asLong(Long.MAX_VALUE)
+                            <= Instant.now().getEpochSecond();
+        } catch (IOException | IllegalArgumentException _) {
+            return false;
+        }
     }
 
     private String accountFile(String name) throws IOException {
