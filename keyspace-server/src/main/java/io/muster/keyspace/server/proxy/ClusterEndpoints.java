@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /// an endpoint has failed, because that may be the first sign of a membership change. The addresses are in
 /// random order, so that not all proxies use the same member. When no member responds, the last known
 /// addresses stay in use, and it also asks at the addresses that the cluster has published at its discovery token.
-public final class ClusterEndpoints implements MemberEndpoints, AutoCloseable {
+public final class ClusterEndpoints implements ForwardTargets, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterEndpoints.class);
 
     // As in etcd: a proxy that knows no member yet asks often.

@@ -25,14 +25,14 @@ final class Forwarder implements AutoCloseable {
     static final String NAME_START = "muster-";
     static final String LOOP = "this proxy has forwarded the request already";
 
-    private final MemberEndpoints endpoints;
+    private final ForwardTargets endpoints;
     private final ProxySettings settings;
     private final ProxyMeters meters;
     private final String name = NAME_START + UUID.randomUUID();
     private final HttpClient http;
     private final ClientTls tls;
 
-    Forwarder(MemberEndpoints endpoints, ProxySettings settings, ClientTls tls, MeterRegistry meters) {
+    Forwarder(ForwardTargets endpoints, ProxySettings settings, ClientTls tls, MeterRegistry meters) {
         this.endpoints = endpoints;
         this.settings = settings;
         this.meters = new ProxyMeters(meters);
@@ -103,7 +103,7 @@ final class Forwarder implements AutoCloseable {
         return name;
     }
 
-    MemberEndpoints endpoints() {
+    ForwardTargets endpoints() {
         return endpoints;
     }
 

@@ -44,7 +44,7 @@ public final class LoopbackProxy implements AutoCloseable {
     private final Javalin javalin;
 
     /// The only endpoint, so that a client reads its own writes, and the statistics of its own machine.
-    private record OwnServer(List<String> available) implements MemberEndpoints {
+    private record OwnServer(List<String> available) implements ForwardTargets {
         @Override
         public void failed(String url) {
             // There is no other to prefer.

@@ -1,6 +1,7 @@
 package io.muster.common.etcd;
 
-import java.net.InetAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -45,10 +46,10 @@ public final class HostList {
     }
 
     private static Optional<String> faultInHost(String host) {
-        Optional<InetAddress> address = address(host);
-        if (address.isPresent()) {
-            return address.filter(InetAddress::isAnyLocalAddress)
-                    .map(_ -> "is no address that clients connect to; name each address");
+        if (isAddress(host)) {
+            return host.matches("[0:.]+")
+                    ? Optional.of("is no address that clients connect to; name each address")
+                    : Optional.empty();
         }
         if (isDnsName(host.startsWith("*.") ? host.substring(2) : host)) {
             return Optional.empty();
@@ -63,13 +64,15 @@ public final class HostList {
                 + " separated by commas, as in etcd.example.com,10.0.0.100");
     }
 
-    private static Optional<InetAddress> address(String host) {
+    private static boolean isAddress(String host) {
+        if (!IPV4.matcher(host).matches() && !host.matches("(?=.*:)[0-9a-f:.]+")) {
+            return false;
+        }
         try {
-            return IPV4.matcher(host).matches() || host.matches("(?=.*:)[0-9a-f:.]+")
-                    ? Optional.of(InetAddress.ofLiteral(host))
-                    : Optional.empty();
-        } catch (IllegalArgumentException _) {
-            return Optional.empty();
+            // This constructor checks the ranges and the syntax of both kinds.
+            return new URI(null, host, null, null).getHost() != null;
+        } catch (URISyntaxException _) {
+            return false;
         }
     }
 

@@ -3,7 +3,7 @@ package io.muster.keyspace.server.proxy;
 import java.util.List;
 
 /// The client URLs to which a proxy forwards requests. No method blocks.
-interface MemberEndpoints {
+interface ForwardTargets {
     /// In the order in which to try them.
     List<String> available();
 
