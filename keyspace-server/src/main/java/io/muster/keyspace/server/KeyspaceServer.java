@@ -30,6 +30,7 @@ import java.io.PrintStream;
 import java.security.Security;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -121,6 +122,15 @@ public final class KeyspaceServer implements RunningServer {
         return current;
     }
 
+    /// The run that serves, after any repair. Empty if the server closes, or the repair exceeds the limit.
+    synchronized Optional<ServingMember> awaitServing(Duration limit) throws InterruptedException {
+        long end = System.nanoTime() + limit.toNanos();
+        for (long left = limit.toNanos(); !serving && !closing && left > 0; left = end - System.nanoTime()) {
+            TimeUnit.NANOSECONDS.timedWait(this, left);
+        }
+        return serving && !closing ? Optional.of(current) : Optional.empty();
+    }
+
     /// Whether it has stopped, which a removed member does by itself.
     public boolean isStopped() {
         return closed.getCount() == 0;
@@ -175,6 +185,7 @@ public final class KeyspaceServer implements RunningServer {
     private synchronized void serve(ServingMember started) {
         current = started;
         serving = true;
+        notifyAll();
         var _ = started.member()
                 .gone()
                 .thenRunAsync(() -> recordRemovalOf(started.member()))
@@ -236,6 +247,7 @@ public final class KeyspaceServer implements RunningServer {
         Thread running;
         synchronized (this) {
             closing = true;
+            notifyAll();
             running = repairing;
         }
         boolean interrupted = false;

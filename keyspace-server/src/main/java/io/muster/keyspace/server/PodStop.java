@@ -1,5 +1,6 @@
 package io.muster.keyspace.server;
 
+import io.muster.keyspace.server.pod.ScaleDown;
 import io.muster.storage.DataDir;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,15 +24,23 @@ record PodStop(Path dataDir, Future<RunningServer> started) implements Runnable 
             // A member that is still starting may be needed for the quorum too.
             if (DataDir.isOurs(dataDir)
                     && started.get(WAIT_MAX.toSeconds(), TimeUnit.SECONDS) instanceof KeyspaceServer server) {
-                Optional<ServingMember.Services> services = server.current().services();
-                if (services.isEmpty()) {
-                    server.awaitStopFor(WAIT_MAX);
-                } else if (services.get().scaleDown().isPresent()) {
-                    services.get().scaleDown().get().awaitPermissionToStop();
+                // A repair ends one run of the member, and the next run needs its own permission.
+                Optional<ServingMember> run = server.awaitServing(WAIT_MAX);
+                while (run.isPresent() && !awaitPermission(server, run.get())) {
+                    run = server.awaitServing(WAIT_MAX);
                 }
             }
         } catch (InterruptedException | ExecutionException | CancellationException | TimeoutException e) {
             // There is no member to wait for.
         }
+    }
+
+    private static boolean awaitPermission(KeyspaceServer server, ServingMember run) throws InterruptedException {
+        if (run.services().isEmpty()) {
+            server.awaitStopFor(WAIT_MAX);
+            return true;
+        }
+        Optional<ScaleDown> scaleDown = run.services().get().scaleDown();
+        return scaleDown.isEmpty() || scaleDown.get().awaitPermissionToStop();
     }
 }

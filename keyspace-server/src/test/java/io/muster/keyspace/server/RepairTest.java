@@ -10,12 +10,14 @@ import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.RepairGrant;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.member.Member;
 import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
@@ -61,10 +63,19 @@ class RepairTest {
                 .filter(member -> member.status().leaderId() == member.self().id())
                 .findFirst()
                 .orElse(members.getFirst()));
+        KeyspaceServer server = members.get(leader);
+        Member damaged = server.current().member();
         flipValueInWal(leader);
 
+        // A pod that is told to stop follows its member through the repair.
+        Eventually.await("the next run", () -> !server.awaitServing(Duration.ofMinutes(1))
+                .orElseThrow(() -> new AssertionError("it did not wait for the repair"))
+                .member()
+                .equals(damaged));
         awaitRepair(leader);
         assertTrue(get(leader, "/v2/keys/k").contains("acknowledged"));
+        server.close();
+        assertTrue(server.awaitServing(Duration.ofDays(1)).isEmpty());
     }
 
     @Test

@@ -42,6 +42,7 @@ public final class ScaleDown implements AutoCloseable {
     private final Thread thread;
     private final AtomicLong reports = new AtomicLong();
     private volatile String notice = "";
+    private volatile boolean closed;
 
     private ScaleDown(PodSettings pod, Path dataDir, Member member, Halt halt) throws IOException {
         this.pod = pod;
@@ -79,13 +80,14 @@ public final class ScaleDown implements AutoCloseable {
         return IntStream.rangeClosed(0, api.replicas()).mapToObj(pod::peerUrlOf).toList();
     }
 
-    /// Returns once the member may stop, after a signal.
-    public void awaitPermissionToStop() throws InterruptedException {
-        new StopDelay(pod, member, api, record).await();
+    /// Returns true once the member may stop after a signal, or false if it is closed first, as for a repair.
+    public boolean awaitPermissionToStop() throws InterruptedException {
+        return new StopDelay(pod, member, api, record, () -> closed).await();
     }
 
     @Override
     public void close() {
+        closed = true;
         thread.interrupt();
         api.close();
     }

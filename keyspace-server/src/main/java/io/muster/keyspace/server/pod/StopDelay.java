@@ -18,11 +18,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps a pod's member running after SIGTERM, for as long as the [StopRules] say.
-record StopDelay(PodSettings pod, Member member, KubernetesApi api, BootstrapRecord record) {
+///
+/// @param closed whether this run of the member has ended, as it does for a repair
+record StopDelay(PodSettings pod, Member member, KubernetesApi api, BootstrapRecord record, BooleanSupplier closed) {
     private static final Logger LOG = LoggerFactory.getLogger(StopDelay.class);
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration RESPONSE_TIME = Duration.ofSeconds(10);
@@ -34,7 +37,19 @@ record StopDelay(PodSettings pod, Member member, KubernetesApi api, BootstrapRec
         }
     }
 
-    void await() throws InterruptedException {
+    /// Returns false if the member was closed first.
+    boolean await() throws InterruptedException {
+        try {
+            return poll();
+        } catch (RuntimeException e) {
+            if (closed.getAsBoolean()) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private boolean poll() throws InterruptedException {
         var rules = new StopRules(pod.ordinal());
         JobStatus status = member.conditions().add(BackgroundJob.POD_STOP);
         String remedy =
@@ -48,13 +63,17 @@ record StopDelay(PodSettings pod, Member member, KubernetesApi api, BootstrapRec
             Reading reading = read();
             StopRules.Voters voters = voters(reading.kubernetes(), index);
             index = member.status().index();
+            // To a closed member, all voters seem to be down.
+            if (closed.getAsBoolean()) {
+                return false;
+            }
             switch (rules.next(Duration.ofNanos(System.nanoTime() - signalNanos), reading.kubernetes(), voters)) {
                 case Verdict.Stop _ -> {
-                    return;
+                    return true;
                 }
                 case Verdict.TakeTurn _ -> {
                     if (takeTurn(reading.entries().orElseThrow())) {
-                        return;
+                        return true;
                     }
                     status.failed("this pod cannot record its stop in the ConfigMap " + pod.set(), remedy);
                 }
@@ -68,6 +87,7 @@ record StopDelay(PodSettings pod, Member member, KubernetesApi api, BootstrapRec
             }
             Thread.sleep(POLL);
         }
+        return true;
     }
 
     private Reading read() throws InterruptedException {
