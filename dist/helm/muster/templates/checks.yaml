@@ -8,6 +8,19 @@
 {{- if and (or .Values.tls.certificates .Values.tls.extraHosts) (not .Values.tls.enabled) }}
 {{- fail "tls.certificates and tls.extraHosts contradict tls.enabled=false; remove them" }}
 {{- end }}
+{{- /* The members refuse to start with any other entry. */}}
+{{- $label := "[a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?" }}
+{{- $octet := "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])" }}
+{{- $ipv4 := printf "%s([.]%s){3}" $octet $octet }}
+{{- range .Values.tls.extraHosts }}
+{{- $host := trimSuffix "." (lower .) }}
+{{- $isName := and (regexMatch (printf "^([*][.])?(%s[.])*%s$" $label $label) $host) (not (regexMatch "(^|[.])[0-9]+$" $host)) (le (len $host) 253) }}
+{{- $groups := regexReplaceAll "[0-9a-f]{1,4}" (regexReplaceAll (printf ":%s$" $ipv4) $host ":0:0") "g" }}
+{{- $isIpv6 := or (eq $groups "g:g:g:g:g:g:g:g") (and (regexMatch "^(g(:g)*)?::(g(:g)*)?$" $groups) (lt (len (replace ":" "" $groups)) 8)) }}
+{{- if or (not (or $isName $isIpv6 (regexMatch (printf "^%s$" $ipv4) $host))) (regexMatch "^[0:.]+$" $host) }}
+{{- fail (printf "%s in tls.extraHosts is not a DNS name or an IP address that clients connect to; write it without a port, as in etcd.example.com, *.example.com or 10.0.0.100" .) }}
+{{- end }}
+{{- end }}
 {{- $secrets := list $name .Values.tls.existingSecret .Values.backup.keySecret .Values.backup.credentialsSecret .Values.joinUserSecret }}
 {{- range .Values.tls.certificates }}
 {{- if has .secret $secrets }}

@@ -105,6 +105,13 @@ class HelmChartTest {
     }
 
     @Test
+    void extraHostsEnterTheCertificates() throws Exception {
+        List<String> hosts = List.of("a_b.example.com", "*.example.com", "10.0.0.255", "fd00::1", "1:2:3:4:5:6:7:8");
+        ServerConfig config = config(render("tls.extraHosts={" + String.join(",", hosts) + "}"));
+        assertTrue(CertifiedHosts.of(config).current().containsAll(hosts));
+    }
+
+    @Test
     void runningPodsLearnOfMaintenance() throws IOException {
         assertTrue(object(render("maintenance=true"), "StatefulSet/db-muster")
                 .at("/metadata/annotations")
@@ -168,6 +175,12 @@ class HelmChartTest {
         "'tls.enabled=false,tls.certificates[0].name=a,tls.certificates[0].secret=a', contradict",
         "'tls.existingSecret=own,tls.certificates[0].name=a,tls.certificates[0].secret=own', another use",
         "tls.certificates[0].name=a, secret",
+        "tls.extraHosts={a.example.com:2379}, a.example.com:2379 in tls.extraHosts",
+        "tls.extraHosts={10.0.0.1:2379}, without a port",
+        "tls.extraHosts={10.0.0.256}, 10.0.0.256 in",
+        "tls.extraHosts={0.0.0.0}, 0.0.0.0 in",
+        "tls.extraHosts={a.*.com}, a.*.com in",
+        "tls.extraHosts={fd00::1::2}, fd00::1::2 in",
         "terminationGracePeriodSeconds=30, terminationGracePeriodSeconds",
         "monitoring.alerts=true, serviceMonitor"
     })
