@@ -20,6 +20,9 @@ import io.muster.grpc.v3.HealthCheckResponse;
 import io.muster.grpc.v3.HealthCheckResponse.ServingStatus;
 import io.muster.grpc.v3.HealthGrpc;
 import io.muster.grpc.v3.KVGrpc;
+import io.muster.grpc.v3.LeaseGrpc;
+import io.muster.grpc.v3.LeaseKeepAliveRequest;
+import io.muster.grpc.v3.LeaseKeepAliveResponse;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.PutResponse;
 import io.muster.grpc.v3.RangeRequest;
@@ -78,6 +81,27 @@ class ProxyRepeatTest {
                                         .withDescription(error.text())
                                         .asException());
                             }
+                        }
+                    })
+                    .addService(new LeaseGrpc.LeaseImplBase() {
+                        @Override
+                        public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(
+                                StreamObserver<LeaseKeepAliveResponse> out) {
+                            calls.incrementAndGet();
+                            return new StreamObserver<>() {
+                                @Override
+                                public void onNext(LeaseKeepAliveRequest request) {
+                                    if (!stalled) {
+                                        out.onNext(LeaseKeepAliveResponse.getDefaultInstance());
+                                    }
+                                }
+
+                                @Override
+                                public void onError(Throwable fault) {}
+
+                                @Override
+                                public void onCompleted() {}
+                            };
                         }
                     })
                     .addService(new KVGrpc.KVImplBase() {
@@ -190,6 +214,26 @@ class ProxyRepeatTest {
                         "timed out",
                         assertInstanceOf(Reply.Status.class, client.call(put).get())
                                 .text());
+            }
+        }
+    }
+
+    @Test
+    void keepAlivesLeaveAStalledMember() throws Exception {
+        var renewal = LeaseKeepAliveRequest.getDefaultInstance();
+        try (V3Channel client = V3Channel.plain(proxy.clientUrl(), LIMIT);
+                V3Channel.Call first = client.open(renewal)) {
+            assertInstanceOf(Reply.Response.class, first.next(LIMIT).orElseThrow());
+            (one.calls.get() == 1 ? one : other).stalled = true;
+
+            first.send(renewal);
+
+            assertEquals(
+                    "UNAVAILABLE",
+                    assertInstanceOf(Reply.Status.class, first.next(LIMIT).orElseThrow())
+                            .code());
+            try (V3Channel.Call second = client.open(renewal)) {
+                assertInstanceOf(Reply.Response.class, second.next(LIMIT).orElseThrow());
             }
         }
     }

@@ -13,6 +13,7 @@ import io.muster.grpc.Refusal;
 import io.muster.grpc.Stream;
 import io.muster.grpc.client.RelayChannel;
 import io.muster.grpc.client.RelayedCall;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class ForwardedCall {
     private static final int ATTEMPTS = 3;
     private static final Refusal ENDED = new Refusal(Code.CANCELLED, "the call has ended");
+    private static final Refusal ABANDONED = new Refusal(Code.UNAVAILABLE, "proxy: the member does not respond");
 
     private final Forwarder forwarder;
     private final ClientRelay relay;
@@ -35,6 +37,8 @@ final class ForwardedCall {
     private final GrpcCaller caller;
     private final ForwardedMetadata metadata;
     private final long began = System.nanoTime();
+    private final Optional<KeepAliveGuard> guard;
+    private volatile boolean abandoned;
 
     // For the call's thread.
     private @Nullable RelayChannel channel;
@@ -61,6 +65,7 @@ final class ForwardedCall {
         this.method = method;
         this.caller = caller;
         this.metadata = ForwardedMetadata.of(caller, forwarder.name());
+        this.guard = method.equals(KeepAliveGuard.METHOD) ? Optional.of(new KeepAliveGuard()) : Optional.empty();
         forwarder.meters().received("POST");
     }
 
@@ -78,6 +83,7 @@ final class ForwardedCall {
                     RelayedCall call = open(false);
                     opened.complete(Optional.of(call));
                     countHandled();
+                    guard.ifPresent(keepAlives -> abandonIfLate(call, keepAlives));
                     pass(call, answers);
                 },
                 refusal -> {
@@ -91,6 +97,7 @@ final class ForwardedCall {
         return new Stream<>() {
             @Override
             public CompletionStage<Void> take(BytesValue message) {
+                guard.ifPresent(KeepAliveGuard::requested);
                 return opened.thenAcceptAsync(
                         call -> call.ifPresent(open -> send(open, message.getValue())), Thread::startVirtualThread);
             }
@@ -147,13 +154,25 @@ final class ForwardedCall {
         Semaphore ready = new Semaphore(0);
         answers.onReady(ready::release);
         for (Optional<Outgoing.Sliced> next = call.next(); next.isPresent(); next = call.next()) {
+            guard.ifPresent(KeepAliveGuard::responded);
             ready.drainPermits();
             while (!answers.isReady()) {
                 ready.acquire();
             }
             answers.sendSliced(next.get());
         }
-        answers.finish(failure(call).orElse(null));
+        answers.finish(abandoned ? ABANDONED : failure(call).orElse(null));
+    }
+
+    private void abandonIfLate(RelayedCall call, KeepAliveGuard keepAlives) {
+        RelayChannel used = Objects.requireNonNull(channel);
+        start(
+                () -> {
+                    keepAlives.awaitBetterMember(relay, used, metadata.identity());
+                    abandoned = true;
+                    call.close();
+                },
+                _ -> {});
     }
 
     private RelayedCall open(boolean unary) throws NoMember, InterruptedException {
