@@ -261,6 +261,20 @@ class LeaveAndJoinTest {
     }
 
     @Test
+    void membersThatAreDownAreAskedLast() throws Exception {
+        for (MemberHost down : List.of(b, c)) {
+            List<String> expected = List.of((down.equals(b) ? c : b).clientUrl, down.clientUrl);
+            try (OwnMember own = own(a)) {
+                Eventually.await("all client URLs", () -> own.others(List.of()).containsAll(expected));
+                down.close();
+                Eventually.await(
+                        "the order " + expected, () -> own.others(List.of()).equals(expected));
+            }
+            down.start();
+        }
+    }
+
+    @Test
     void aHookWaitsForARebootAndUndoesItsDrainIfAVoterFails() throws Exception {
         holdRebootLock("stranger");
         awaitDeferral("machine stranger holds the reboot lock", a);

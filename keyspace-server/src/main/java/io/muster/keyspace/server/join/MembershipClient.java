@@ -26,10 +26,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// The requests of [LeaveProtocol], with the certificates of a server on this machine.
 public final class MembershipClient implements AutoCloseable {
@@ -131,11 +133,16 @@ public final class MembershipClient implements AutoCloseable {
                     .filter(PeerProbe.RefusedByTls.class::isInstance)
                     .map(PeerProbe::describe)
                     .toList());
+            Set<Long> responding = PeerProbe.responding(probes).stream()
+                    .map(probe -> probe.cluster().memberId())
+                    .collect(Collectors.toSet());
             return PeerProbe.responding(probes).stream()
                     .map(PeerProbe.Responding::cluster)
                     .filter(cluster -> clusterId == 0 || cluster.clusterId() == clusterId)
                     .flatMap(cluster -> cluster.members().stream())
                     .filter(member -> member.id() != self)
+                    // A request to a member that hangs would take its whole timeout.
+                    .sorted(Comparator.comparing(member -> !responding.contains(member.id())))
                     .flatMap(member -> member.clientUrls().stream())
                     .filter(url -> !config.clientUrls().contains(url))
                     .distinct()
