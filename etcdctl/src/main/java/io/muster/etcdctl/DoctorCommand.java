@@ -49,6 +49,7 @@ final class DoctorCommand {
             "a member responds only once it has found and joined its cluster; node-agent status or its log says what it waits for."
                     + " Otherwise check whether its machine is reachable, and whether the member or this machine is paused or overloaded; or correct --endpoints";
     private static final int ATTEMPTS = 3;
+    private static final int BALANCER_ATTEMPTS = 50;
     // Longer than a member reuses its diagnosis.
     private static final Duration PAUSE = Duration.ofMillis(1100);
 
@@ -221,12 +222,16 @@ final class DoctorCommand {
     }
 
     private Stream<Problem> ofProxy(String url) {
-        Diagnosis own = ask(url, Diagnosis.PROXY_PATH).diagnosis();
-        if (own != null) {
-            return own.findings().stream();
-        }
-        if (proxyHeader(url, Diagnosis.PROXY_HEADER).isEmpty()) {
+        Visit own = ask(url, Diagnosis.PROXY_PATH);
+        if (own.diagnosis() == null && proxyHeader(url, Diagnosis.PROXY_HEADER).isEmpty()) {
             return Stream.empty();
+        }
+        // Behind a load balancer, a member may have responded in place of the proxy.
+        for (int i = 0; i < BALANCER_ATTEMPTS && own.failure().equals(NO_ROUTE); i++) {
+            own = ask(url, Diagnosis.PROXY_PATH);
+        }
+        if (own.diagnosis() != null) {
+            return own.diagnosis().findings().stream();
         }
         // Releases up to 0.3.0 name only their exposures.
         List<String> checks = List.of(proxyHeader(url, Exposure.PROXY_HEADER).split(",", -1));

@@ -169,6 +169,21 @@ class DoctorCommandTest {
     }
 
     @Test
+    void aProxyAmongMembersBehindABalancerIsNotTakenForAnOldOne() throws IOException {
+        String url = asProxy(member(unchecked(List.of())), "configured");
+        var requests = new AtomicInteger();
+        servers.getLast().removeContext(Diagnosis.PROXY_PATH);
+        servers.getLast().createContext(Diagnosis.PROXY_PATH, exchange -> {
+            byte[] body = Diagnosis.ofProxy(List.of()).toJson();
+            exchange.sendResponseHeaders(requests.incrementAndGet() % 4 == 0 ? 200 : 404, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+
+        assertEquals(new CommandLine(0, "no problems found\n", ""), doctor(url));
+    }
+
+    @Test
     void anOpenProxyOfRelease030IsOnlyAWarning() throws IOException {
         String url = member(unchecked(List.of()));
         servers.getLast().createContext("/v2/config/local/proxy", exchange -> {

@@ -43,6 +43,8 @@ class ThroughProxyTest {
             cluster.ok("snapshot save " + root.resolve("downloaded") + there);
             assertTrue(Files.size(root.resolve("downloaded")) > 0);
             cluster.ok("endpoint health" + there);
+            cluster.ok("cert issue app --out " + root.resolve("app"));
+            SecretOptionTest.assertFails("read-only proxy", cluster.run("cert renew " + root.resolve("app") + there));
 
             raiseAlarm(cluster, Long.parseUnsignedLong(id, 16));
             SecretOptionTest.assertFails("NOSPACE", cluster.run("endpoint health" + there));

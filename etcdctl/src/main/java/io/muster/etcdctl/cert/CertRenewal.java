@@ -87,8 +87,10 @@ final class CertRenewal {
                 errors.add(url + ": " + Reason.of(e));
             }
         }
-        throw CertVerbs.failure(failure + String.join("; ", errors)
-                + "\nCheck --endpoints and the quorum. After a revocation or a rotation, use etcdctl cert issue.");
+        String advice = errors.stream().allMatch(error -> error.endsWith(CertVerbs.READ_ONLY))
+                ? ""
+                : "\nCheck --endpoints and the quorum. After a revocation or a rotation, use etcdctl cert issue.";
+        throw CertVerbs.failure(failure + String.join("; ", errors) + advice);
     }
 
     private static TlsIdentity identity(RenewedCertificate response, KeyPair keys) throws CertificateException {

@@ -21,6 +21,7 @@ import java.util.List;
 
 /// The group `cert`, and what its commands share.
 public final class CertVerbs {
+    static final String READ_ONLY = "it is a read-only proxy; give --endpoints a member or a writable proxy";
 
     private CertVerbs() {}
 
@@ -80,6 +81,9 @@ public final class CertVerbs {
         }
         HttpResponse response =
                 options.cluster(List.of(url), null).askOne(endpoint, HttpRequest.json("POST", path, json(request)));
+        if (response.status() == 501 && response.body().length == 0) {
+            throw new IOException(READ_ONLY);
+        }
         if (response.status() != 200) {
             throw new IOException(MessageJson.read(response.body())
                     .orElseGet(() -> "HTTP status " + response.status() + " "
