@@ -3,7 +3,9 @@ package io.muster.cloudconfig;
 import io.muster.cloudconfig.document.KeyPositions;
 import io.muster.cloudconfig.document.Value;
 import io.muster.cloudconfig.document.YamlNode;
+import io.muster.cloudconfig.report.FindingCode;
 import io.muster.cloudconfig.report.Position;
+import io.muster.cloudconfig.report.Quoted;
 import io.muster.cloudconfig.report.Report;
 import io.muster.cloudconfig.rules.Deployment;
 import io.muster.cloudconfig.rules.EmbeddedFileRules;
@@ -81,7 +83,25 @@ record DocumentReader(Scope scope, Deployment deployment, Report.Builder report)
         mapping.entries().stream()
                 .filter(entry -> !COREOS_KEYS.contains(entry.key()))
                 .forEach(check::skip);
+        warnOfRepeatedKeys(mapping);
         return kept.isEmpty() ? Optional.empty() : Optional.of(new YamlNode.Mapping(mapping.at(), kept));
+    }
+
+    /// cloud-init silently drops the first value, which may write the `coreos` section or install the package.
+    private void warnOfRepeatedKeys(YamlNode.Mapping top) {
+        Map<String, YamlNode.Entry> seen = new LinkedHashMap<>();
+        for (YamlNode.Entry entry : top.entries()) {
+            YamlNode.Entry first =
+                    entry.merged() || COREOS_KEYS.contains(entry.key()) ? null : seen.putIfAbsent(entry.key(), entry);
+            if (first != null) {
+                report.warning(
+                        entry.at(),
+                        FindingCode.DUPLICATE_KEY,
+                        "%s is set again, first in line %d"
+                                .formatted(Quoted.of(entry.key()), first.at().line()),
+                        "cloud-init uses only the last one: join them");
+            }
+        }
     }
 
     /// Later values win, except for the hostname: Flatcar's coreos-cloudinit takes the first.

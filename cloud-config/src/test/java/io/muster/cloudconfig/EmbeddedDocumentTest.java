@@ -90,6 +90,13 @@ class EmbeddedDocumentTest {
     }
 
     @Test
+    void repeatedKeysOfCloudInitAreReported() {
+        assertEquals(
+                List.of("10:1 duplicate-key", "12:1 duplicate-key"),
+                findings(DOCUMENT + "write_files: []\nruncmd: [a]\nruncmd: [b]\n", Scope.COREOS));
+    }
+
+    @Test
     void sectionAtAnotherPathIsReported() {
         assertEquals(
                 List.of("3:5 embedded-section"), findings(DOCUMENT.replace("coreos.yaml", "coreos.yml"), Scope.COREOS));

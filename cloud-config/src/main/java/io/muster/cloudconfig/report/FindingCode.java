@@ -16,7 +16,7 @@ public enum FindingCode {
     UNKNOWN_KEY("The key does not exist in this section. It is ignored, with everything below it."),
     MISPLACED_KEY("The key exists, but in another section."),
     DUPLICATE_KEY("The key is set twice in one section; hyphens and underscores are equivalent. Sections and lists"
-            + " are merged. Otherwise the last value is used."),
+            + " are merged. Otherwise, and by cloud-init, only the last value is used."),
     DEPRECATED_KEY("The key still works, but should no longer be used."),
     WRONG_TYPE("The value has the wrong type for its key. It is ignored, or truncated to an integer."),
     INVALID_VALUE("The key does not allow this value."),
