@@ -228,10 +228,9 @@ class ProxyRepeatTest {
 
             first.send(renewal);
 
-            assertEquals(
-                    "UNAVAILABLE",
-                    assertInstanceOf(Reply.Status.class, first.next(LIMIT).orElseThrow())
-                            .code());
+            Reply.Status end =
+                    assertInstanceOf(Reply.Status.class, first.next(LIMIT).orElseThrow());
+            assertEquals("UNAVAILABLE proxy: the member does not respond", end.code() + " " + end.text());
             try (V3Channel.Call second = client.open(renewal)) {
                 assertInstanceOf(Reply.Response.class, second.next(LIMIT).orElseThrow());
             }
