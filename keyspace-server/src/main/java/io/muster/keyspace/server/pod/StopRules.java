@@ -25,6 +25,7 @@ final class StopRules {
     private static final Duration CONNECTION_TIME = Duration.ofSeconds(15);
     // For the kubelet to restart a member that crashes while this one stays.
     private static final Duration RESTART_TIME = Duration.ofMinutes(5);
+    private static final Verdict REMOVING = new Verdict.Stay("a scale-down is removing members");
 
     /// A pod's permission to stop.
     ///
@@ -58,6 +59,10 @@ final class StopRules {
             return count / 2 + 1;
         }
 
+        boolean canSpareThis() {
+            return count - 1 - missing().size() >= quorum();
+        }
+
         List<String> missing() {
             return Stream.concat(silent.stream(), behind.stream()).sorted().toList();
         }
@@ -77,6 +82,7 @@ final class StopRules {
     // Times are measured from the signal.
     private Duration notRefusedAt = Duration.ZERO;
     private Duration staggeredFrom = Duration.ZERO;
+    private Duration removalEndsAt = REMOVAL_TIME;
     private Duration noticedAt = Duration.ZERO;
     private Duration hopelessAt = CONNECTION_TIME;
     private Duration turnEndsAt = Duration.ZERO;
@@ -85,6 +91,7 @@ final class StopRules {
     private Optional<Turn> turn = Optional.empty();
     private int replicas;
     private boolean upgrade;
+    private boolean surplus;
 
     StopRules(int ordinal) {
         this.ordinal = ordinal;
@@ -118,14 +125,20 @@ final class StopRules {
         if (!(kubernetes instanceof Kubernetes.Refused)) {
             notRefusedAt = now;
         }
-        if (voters.count() - voters.silent().size() >= voters.quorum()) {
+        boolean hasQuorum = voters.count() - voters.silent().size() >= voters.quorum();
+        if (hasQuorum) {
             hopelessAt = now.plus(RESTART_TIME);
         }
         if (kubernetes instanceof Kubernetes.Running running) {
             staggeredFrom = now;
             replicas = running.replicas();
             upgrade = running.upgrade();
-            if (running.shrinking() && isBefore(now, REMOVAL_TIME)) {
+            surplus = running.shrinking() && ordinal >= replicas;
+            // The removals may begin only when a missing voter returns, and a stop must not coincide with them.
+            if (surplus && hasQuorum && !voters.canSpareThis()) {
+                removalEndsAt = now.plus(REMOVAL_TIME);
+            }
+            if (running.shrinking() && isBefore(now, removalEndsAt)) {
                 noticedAt = now.plus(NOTICE_TIME);
             }
             if (!running.turn().equals(turn)) {
@@ -136,10 +149,10 @@ final class StopRules {
     }
 
     private Verdict inStatefulSet(Duration now, Voters voters) {
-        if (isBefore(now, noticedAt)) {
-            return new Verdict.Stay("a scale-down is removing members");
-        }
         Optional<Verdict> forced = ofVoters(now, voters);
+        if (isBefore(now, noticedAt) && !(forced.orElse(null) instanceof Verdict.Stay)) {
+            return REMOVING;
+        }
         if (forced.isPresent()) {
             return forced.get();
         }
@@ -167,15 +180,19 @@ final class StopRules {
 
     /// Empty if the other voters can spare this member, provided that no other one stops.
     private Optional<Verdict> ofVoters(Duration now, Voters voters) {
-        // One or two members lose their quorum in any stop. A lost quorum may need the new pods to recover.
-        if (Math.max(replicas, voters.count()) <= 2 || !isBefore(now, hopelessAt)) {
+        // A lost quorum may need the new pods to recover.
+        if (!isBefore(now, hopelessAt)) {
             return Optional.of(new Verdict.Stop());
+        }
+        // One or two members lose their quorum in any stop, but a surplus pod would not return to restore it.
+        if (Math.max(replicas, voters.count()) <= 2) {
+            return Optional.of(surplus && voters.votes() ? REMOVING : new Verdict.Stop());
         }
         // A member without a vote still needs a turn, because the others may already count on its promotion.
         if (!voters.votes()) {
             return Optional.empty();
         }
-        if (voters.count() - 1 - voters.missing().size() >= voters.quorum()) {
+        if (voters.canSpareThis()) {
             return upgrade && !voters.missing().isEmpty()
                     ? Optional.of(new Verdict.Stay("an upgrade must not stop a second voter while " + voters.missing()
                             + " are down or behind"))

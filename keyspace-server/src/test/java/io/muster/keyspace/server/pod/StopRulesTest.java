@@ -17,6 +17,7 @@ class StopRulesTest {
     private static final Verdict TAKE_TURN = new Verdict.TakeTurn();
     private static final Verdict NEEDED =
             new Verdict.Stay("the quorum needs this member while [db-0] are down or behind");
+    private static final Verdict REMOVING = new Verdict.Stay("a scale-down is removing members");
 
     private final StopRules rules = new StopRules(2);
 
@@ -88,7 +89,20 @@ class StopRulesTest {
     void aScaleDownThatIsStuckKeepsOnlyNeededVoters() {
         var shrinking = new Kubernetes.Running(1, true, false, Optional.empty());
         assertEquals(NEEDED, at(200, shrinking, voters(3, "db-0")));
-        assertEquals(TAKE_TURN, at(201, shrinking, voters(3)));
+        // The removals can begin only now, and one of them may make this vote necessary.
+        assertEquals(REMOVING, at(201, shrinking, voters(3)));
+        assertEquals(REMOVING, at(299, shrinking, voters(3)));
+        assertEquals(TAKE_TURN, at(302, shrinking, voters(3)));
+    }
+
+    @Test
+    void aSurplusPodNeverLeavesTheLastPodWithoutAQuorum() {
+        var second = new StopRules(1);
+        var shrinking = new Kubernetes.Running(1, true, false, Optional.empty());
+        assertEquals(REMOVING, second.next(Duration.ofSeconds(200), shrinking, voters(2)));
+        assertEquals(REMOVING, second.next(Duration.ofSeconds(DAY), shrinking, voters(2)));
+        assertEquals(REMOVING, second.next(Duration.ofSeconds(2 * DAY), new Kubernetes.Unavailable(), voters(2)));
+        assertEquals(STOP, second.next(Duration.ofSeconds(2 * DAY + 300), shrinking, voters(2, "db-0")));
     }
 
     @Test
