@@ -12,9 +12,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Runs the requests of `node-agent retire` for [Machines], and checks each admission against the real state of the
-/// other voters. A machine is terminated when its hook succeeds. One that is down then may boot again, and must stay
-// out.
+/// Runs the requests of `node-agent retire` for [Machines], and checks each admission against the real state
+/// of the other voters. A machine is terminated when its hook succeeds. One that is down then may boot
+/// again, and must stay out.
 final class TerminationHooks {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
