@@ -59,6 +59,7 @@ final class ProcessHost implements StartHost, AutoCloseable {
     private final ServerTlsSetup tls;
     private final BiConsumer<StartStep.Level, String> log;
     private final StartFiles files;
+    private final ProcessBackups backups;
 
     private @Nullable WebClient peers;
     private @Nullable TokenTransport token;
@@ -68,11 +69,11 @@ final class ProcessHost implements StartHost, AutoCloseable {
     private boolean hasLookedUp;
     private boolean hasAskedPod;
 
-    private interface Call<T> {
+    interface Call<T> {
         T run() throws StartFailure, InterruptedException;
     }
 
-    private interface Change {
+    interface Change {
         void run() throws StartFailure;
     }
 
@@ -81,6 +82,10 @@ final class ProcessHost implements StartHost, AutoCloseable {
         this.tls = tls;
         this.log = log;
         this.files = new StartFiles(config);
+        this.backups = new ProcessBackups(config, line -> {
+            log.accept(StartStep.Level.INFO, line);
+            StartProgress.report(line);
+        });
     }
 
     /// Writes a line to the process's log.
@@ -264,6 +269,11 @@ final class ProcessHost implements StartHost, AutoCloseable {
     }
 
     @Override
+    public Backups backups() {
+        return backups;
+    }
+
+    @Override
     public V04 v04() {
         String peerUrl = config.peerUrls().getFirst();
         return new V04() {
@@ -312,6 +322,7 @@ final class ProcessHost implements StartHost, AutoCloseable {
     public void close() {
         closePort();
         closeToken();
+        backups.close();
         if (peers != null) {
             peers.close();
         }
@@ -378,7 +389,7 @@ final class ProcessHost implements StartHost, AutoCloseable {
         log(StartStep.Level.DISCOVERY, line);
     }
 
-    private static CompletableFuture<Void> change(Change change) {
+    static CompletableFuture<Void> change(Change change) {
         return call(() -> {
                     change.run();
                     return change;
@@ -386,7 +397,7 @@ final class ProcessHost implements StartHost, AutoCloseable {
                 .thenAccept(_ -> {});
     }
 
-    private static <T> CompletableFuture<T> call(Call<T> call) {
+    static <T> CompletableFuture<T> call(Call<T> call) {
         try {
             return CompletableFuture.completedFuture(call.run());
         } catch (UnusableDataDir e) {

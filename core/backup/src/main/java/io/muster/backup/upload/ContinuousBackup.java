@@ -10,6 +10,7 @@ import io.muster.member.CommittedLog;
 import io.muster.member.Member;
 import io.muster.member.backup.BackupService;
 import io.muster.member.backup.BackupSettings;
+import io.muster.member.backup.BackupTarget;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -44,6 +45,11 @@ public final class ContinuousBackup implements BackupService.Running {
             backup.thread.setContextClassLoader(ContinuousBackup.class.getClassLoader());
             backup.thread.start();
             return backup;
+        }
+
+        @Override
+        public BackupTarget open(BackupSettings settings) {
+            throw new UnsupportedOperationException("the backup target cannot be read at a start yet");
         }
     }
 

@@ -61,7 +61,7 @@ final class BackedUpCluster implements AutoCloseable {
 
     void startBackup(long id) {
         var settings = new BackupSettings(
-                new BackupUrl.Directory(target.toString()), key, Duration.ofMillis(400), retention, 0);
+                new BackupUrl.Directory(target.toString()), key, Duration.ofMillis(400), retention, Duration.ZERO, 0);
         backups.put(
                 id,
                 new ContinuousBackup.Service()

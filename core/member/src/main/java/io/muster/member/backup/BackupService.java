@@ -13,6 +13,9 @@ public interface BackupService {
     /// @param origin the text that snapshots have about the etcd that the data comes from
     Running start(Member member, String origin, BackupSettings settings, InstantSource clock, MeterRegistry meters);
 
+    /// Does not access the target yet.
+    BackupTarget open(BackupSettings settings);
+
     /// The backup of one run of a member.
     interface Running extends AutoCloseable {
         List<Problem> warnings();

@@ -24,8 +24,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A continuous backup that the flags ask for.
+///
+/// @param urlText the value of `--backup-url`, with its options
+/// @param restoreAfter zero for no automatic restore
+/// @param startEmpty the names of timelines, or `always`
 public record BackupConfig(
-        BackupUrl url, @Nullable Path keyFile, Duration maxLag, Duration retention, long minFreeBytes) {
+        BackupUrl url,
+        String urlText,
+        @Nullable Path keyFile,
+        Duration maxLag,
+        Duration retention,
+        Duration restoreAfter,
+        List<String> startEmpty,
+        long minFreeBytes) {
     private static @Nullable BackupService service;
 
     /// Reads no files, which user-data may not have written yet.
@@ -42,12 +53,29 @@ public record BackupConfig(
         if (!wanted || !valid) {
             return Optional.empty();
         }
+        BackupFlags.restoreConflict(values.text(BackupFlags.RESTORE_AFTER), others(values))
+                .ifPresent(text -> faults.accept("--" + BackupFlags.RESTORE_AFTER + " " + text));
         return Optional.of(new BackupConfig(
                 BackupUrl.parse(values.text(BackupFlags.URL)),
+                values.text(BackupFlags.URL),
                 values.path(BackupFlags.KEY_FILE),
                 duration(values, BackupFlags.MAX_LAG),
                 duration(values, BackupFlags.RETENTION),
+                duration(values, BackupFlags.RESTORE_AFTER),
+                BackupFlags.timelines(values.text(BackupFlags.START_EMPTY)),
                 minFreeBytes));
+    }
+
+    // A proxy may share the members' settings, and restores nothing.
+    private static BackupFlags.Others others(FlagValues values) {
+        String join = values.text("join");
+        return new BackupFlags.Others(
+                values.isGiven(SecretConfig.FILE),
+                !values.text("proxy").equals("off")
+                        || join.equals("kubernetes")
+                        || (join.equals("auto") && (values.isGiven("discovery") || values.isGiven(TokenFlags.TOKEN))),
+                values.text(BackupFlags.MAX_LAG),
+                values.text(BackupFlags.START_EMPTY));
     }
 
     /// What starts a backup.
@@ -63,7 +91,9 @@ public record BackupConfig(
             Optional<BackupKey> key =
                     given.keyFile == null ? Optional.empty() : Optional.of(BackupKey.read(given.keyFile));
             return Optional.of(new Loaded(
-                    service(), new BackupSettings(given.url, key, given.maxLag, given.retention, given.minFreeBytes)));
+                    service(),
+                    new BackupSettings(
+                            given.url, key, given.maxLag, given.retention, given.restoreAfter, given.minFreeBytes)));
         } catch (IOException e) {
             throw new StartFailure(Reason.of(e), e);
         }

@@ -4,6 +4,8 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.TokenReply;
 import io.muster.keyspace.server.v04.MachineDiscovery;
 import io.muster.keyspace.server.v04.MachineJoin;
+import io.muster.member.backup.Supersession;
+import io.muster.member.backup.TargetState;
 import io.muster.member.cluster.JoinProtocol;
 import io.muster.storage.MemberIdentity;
 import java.util.List;
@@ -105,6 +107,35 @@ public sealed interface StartEffect<A> extends StartRequest<A> {
         @Override
         public CompletableFuture<MachineJoin.Result> sendTo(StartHost host) {
             return host.v04().join(peerUrls);
+        }
+    }
+
+    record RecordSupersession(Supersession record) implements StartEffect<BackupReply> {
+        @Override
+        public CompletableFuture<BackupReply> sendTo(StartHost host) {
+            return host.backups().supersede(record);
+        }
+    }
+
+    record StageRestore(TargetState.Restorable state, MemberInfo self, long history)
+            implements StartEffect<BackupReply> {
+        @Override
+        public CompletableFuture<BackupReply> sendTo(StartHost host) {
+            return host.backups().stage(state, self, history);
+        }
+    }
+
+    record InstallRestore() implements StartEffect<InstallRestore> {
+        @Override
+        public CompletableFuture<InstallRestore> sendTo(StartHost host) {
+            return host.backups().install().thenApply(_ -> this);
+        }
+    }
+
+    record DiscardRestore() implements StartEffect<DiscardRestore> {
+        @Override
+        public CompletableFuture<DiscardRestore> sendTo(StartHost host) {
+            return host.backups().discard().thenApply(_ -> this);
         }
     }
 }

@@ -5,6 +5,8 @@ import io.muster.keyspace.server.bootstrap.RegisteredPeers;
 import io.muster.keyspace.server.bootstrap.TokenReply;
 import io.muster.keyspace.server.v04.MachineDiscovery;
 import io.muster.keyspace.server.v04.MachineJoin;
+import io.muster.member.backup.Supersession;
+import io.muster.member.backup.TargetState;
 import io.muster.member.cluster.JoinProtocol.Applicant;
 import io.muster.member.cluster.JoinProtocol.JoinPlan;
 import io.muster.member.cluster.PeerProbe;
@@ -87,6 +89,9 @@ public interface StartHost {
     /// Only called with `--join kubernetes`.
     Kubernetes kubernetes();
 
+    /// Only called with `--backup-url`.
+    Backups backups();
+
     /// Only called with the flags of etcd 0.4.
     V04 v04();
 
@@ -106,6 +111,21 @@ public interface StartHost {
         ///
         /// @param connected whether all pods reach each other, which a new claim needs
         CompletableFuture<PodReply> claim(int replicas, boolean connected);
+    }
+
+    /// The backup target, and the staging directory of a restore. See `BackupTarget`.
+    interface Backups {
+        CompletableFuture<TargetState> read();
+
+        /// Gives `Done` or `Failed`.
+        CompletableFuture<BackupReply> supersede(Supersession record);
+
+        /// Gives `Staged` or `Failed`.
+        CompletableFuture<BackupReply> stage(TargetState.Restorable state, MemberInfo self, long history);
+
+        CompletableFuture<Void> install();
+
+        CompletableFuture<Void> discard();
     }
 
     /// The protocols of etcd 0.4.

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.start;
 
 import io.muster.keyspace.server.bootstrap.RegisteredPeers;
 import io.muster.keyspace.server.bootstrap.TokenReply;
+import io.muster.member.backup.TargetState;
 import io.muster.member.cluster.JoinProtocol;
 import io.muster.member.cluster.PeerProbe;
 import io.muster.member.cluster.RunningCluster;
@@ -96,6 +97,13 @@ public sealed interface StartQuery<A> extends StartRequest<A> {
         @Override
         public CompletableFuture<PodReply> sendTo(StartHost host) {
             return host.kubernetes().replicas();
+        }
+    }
+
+    record ReadBackup() implements StartQuery<TargetState> {
+        @Override
+        public CompletableFuture<TargetState> sendTo(StartHost host) {
+            return host.backups().read();
         }
     }
 }

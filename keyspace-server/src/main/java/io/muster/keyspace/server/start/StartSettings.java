@@ -32,7 +32,8 @@ public record StartSettings(
         boolean forceNewCluster,
         int maxClusterVersion,
         Optional<Secret> secret,
-        String peerTlsSettings) {
+        String peerTlsSettings,
+        Optional<BackupUse> backup) {
 
     /// The value of `--join`.
     public sealed interface Joining {
@@ -56,6 +57,19 @@ public record StartSettings(
     /// @param transition whether peers without TLS are still allowed
     public record Secret(int clusterSize, boolean transition) {}
 
+    /// The settings of a continuous backup.
+    ///
+    /// @param url the value of `--backup-url`
+    /// @param restoreAfter zero for no automatic restore
+    /// @param startEmpty the names of timelines, or `always`
+    /// @param walDir the value of `--wal-dir`, which a restore needs too
+    public record BackupUse(
+            String url,
+            Duration restoreAfter,
+            List<String> startEmpty,
+            Optional<Path> keyFile,
+            Optional<Path> walDir) {}
+
     public static StartSettings of(ServerConfig config) {
         return new StartSettings(
                 config.name(),
@@ -73,7 +87,14 @@ public record StartSettings(
                         .secret()
                         .map(given ->
                                 new Secret(given.clusterSize(), given.settings().transition())),
-                config.tls().peerSettingsName());
+                config.tls().peerSettingsName(),
+                config.backup()
+                        .map(given -> new BackupUse(
+                                given.urlText(),
+                                given.restoreAfter(),
+                                given.startEmpty(),
+                                Optional.ofNullable(given.keyFile()),
+                                Optional.ofNullable(config.data().walDir()))));
     }
 
     private static Joining joining(JoinSettings join) {
@@ -83,6 +104,11 @@ public record StartSettings(
         return join.isAuto()
                 ? new Joining.Auto(join.replaceAfter())
                 : new Joining.Urls(join.endpoints(), join.replaceAfter());
+    }
+
+    /// The value of `--backup-restore-after`, if it is set.
+    Optional<Duration> restoreAfter() {
+        return backup.map(BackupUse::restoreAfter).filter(Duration::isPositive);
     }
 
     /// This server as the member with this ID.

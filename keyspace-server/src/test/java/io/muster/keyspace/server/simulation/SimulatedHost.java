@@ -243,6 +243,11 @@ record SimulatedHost(Machines machines, SimulatedMachine machine, MachineProcess
     }
 
     @Override
+    public Backups backups() {
+        throw notConfigured("a backup target");
+    }
+
+    @Override
     public V04 v04() {
         throw notConfigured("the protocol of etcd 0.4");
     }

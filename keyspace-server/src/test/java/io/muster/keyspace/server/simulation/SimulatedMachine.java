@@ -173,7 +173,8 @@ final class SimulatedMachine {
                 false,
                 ClusterRecord.LATEST_VERSION,
                 Optional.of(new StartSettings.Secret(machines.size(), false)).filter(_ -> machines.hasSecret()),
-                "--cluster-secret-file");
+                "--cluster-secret-file",
+                Optional.empty());
     }
 
     void switchOn() {

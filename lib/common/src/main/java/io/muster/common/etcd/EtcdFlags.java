@@ -40,6 +40,8 @@ public final class EtcdFlags {
             BackupFlags.KEY_FILE,
             BackupFlags.MAX_LAG,
             BackupFlags.RETENTION,
+            BackupFlags.RESTORE_AFTER,
+            BackupFlags.START_EMPTY,
             "check-config",
             "client-timeout",
             "client-cert-allowed-cn",

@@ -41,10 +41,31 @@ class BackupFlagsTest {
         "backup-max-lag, 10, cannot be 10",
         "backup-max-lag, 2h, cannot be 2h",
         "backup-retention, 7, cannot be 7",
-        "backup-retention, -1h, cannot be -1h"
+        "backup-retention, -1h, cannot be -1h",
+        "backup-restore-after, 9s, cannot be 9s",
+        "backup-restore-after, true, cannot be true",
+        "backup-start-empty, true, cannot be true",
+        "backup-start-empty, '00000000000000ab-80000000000000cd-1,', cannot be"
     })
     void refusesWithoutQuotingSecrets(String flag, String value, String problem) {
         String fault = BackupFlags.fault(flag, value, true).orElseThrow();
         assertTrue(fault.contains(problem) && fault.contains("; ") && !fault.contains("hid"), fault);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "20s, true, true, '', '', ''",
+        "0, false, false, '', always, ''",
+        "10m, false, true, '', '', needs a cluster secret",
+        "10m, true, false, '', '', use a discovery token",
+        "10m, true, true, '', always, contradicts",
+        "19s, true, true, '', '', use 20s or more",
+        "10m, true, true, 1h, '', use 7200s or more"
+    })
+    void automaticRestoreNeedsOtherSettings(
+            String value, boolean secret, boolean heals, String lag, String startEmpty, String problem) {
+        String fault = BackupFlags.restoreConflict(value, new BackupFlags.Others(secret, heals, lag, startEmpty))
+                .orElse("");
+        assertTrue(problem.isEmpty() ? fault.isEmpty() : fault.contains(problem), fault);
     }
 }
