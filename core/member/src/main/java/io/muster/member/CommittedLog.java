@@ -1,5 +1,6 @@
 package io.muster.member;
 
+import io.muster.host.loop.Scheduler;
 import io.muster.member.replica.AppliedState;
 import io.muster.storage.LogRecord;
 import io.muster.storage.Storage;
@@ -8,35 +9,33 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /// A running member's state and WAL, for a reader that follows them on its own threads.
 public final class CommittedLog implements AutoCloseable {
     private static final Duration STATE_TIMEOUT = Duration.ofMinutes(1);
 
     private final MemberParts parts;
+    private final Scheduler scheduler;
     private final Storage.Pin pin;
 
     /// Keeps up to `maxKeptBytes` of the log for the reader.
     public CommittedLog(Member member, long maxKeptBytes) {
         this.parts = member.parts();
+        this.scheduler = member.scheduler();
         this.pin = parts.storage.pin(firstIndex(), maxKeptBytes);
     }
 
     /// The state a moment from now.
     public AppliedState state() throws IOException, InterruptedException {
         CompletableFuture<AppliedState> asked = parts.state.askForState();
-        try {
-            return asked.get(STATE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        } catch (InterruptedException | ExecutionException | TimeoutException e) {
-            var _ = asked.thenAccept(AppliedState::close);
-            if (e instanceof InterruptedException interrupted) {
-                throw interrupted;
-            }
-            throw new IOException("the member is still loading or applying its data", e);
+        if (scheduler.await(asked, STATE_TIMEOUT) && !asked.isCompletedExceptionally()) {
+            return asked.join();
         }
+        var _ = asked.thenAccept(AppliedState::close);
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        throw new IOException("the member is still loading or applying its data");
     }
 
     /// The first entry that [#read] finds.

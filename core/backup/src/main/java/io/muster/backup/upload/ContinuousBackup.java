@@ -28,23 +28,29 @@ public final class ContinuousBackup implements BackupService.Running {
     private final BackupSource source;
     private final BackupHealth health;
     private final Upkeep upkeep;
-    private final Thread thread;
+    private final BackupHost.Worker thread;
     private @Nullable Uploader uploader;
     private volatile @Nullable ObjectStore store;
     private volatile boolean stopping;
 
     /// The entry point for the `ServiceLoader`.
     public static final class Service implements BackupService {
+        private final BackupHost host;
+
+        public Service() {
+            this(BackupHost.SYSTEM);
+        }
+
+        public Service(BackupHost host) {
+            this.host = host;
+        }
+
         @Override
         public Running start(
                 Member member, String origin, BackupSettings settings, InstantSource clock, MeterRegistry meters) {
-            var source =
-                    new BackupSource(member, new CommittedLog(member, MAX_KEPT_LOG_BYTES), origin, settings, clock);
-            var backup = new ContinuousBackup(source, new BackupHealth(settings, clock, meters));
-            // The S3 client finds its parts there.
-            backup.thread.setContextClassLoader(ContinuousBackup.class.getClassLoader());
-            backup.thread.start();
-            return backup;
+            var source = new BackupSource(
+                    member, new CommittedLog(member, MAX_KEPT_LOG_BYTES), origin, settings, clock, host);
+            return new ContinuousBackup(source, new BackupHealth(settings, clock, meters));
         }
 
         @Override
@@ -57,10 +63,9 @@ public final class ContinuousBackup implements BackupService.Running {
         this.source = source;
         this.health = health;
         this.upkeep = new Upkeep(source, health);
-        this.thread = Thread.ofPlatform()
-                .name("backup")
-                .daemon()
-                .unstarted(
+        this.thread = source.host()
+                .start(
+                        "backup",
                         source.member().conditions().add(BackgroundJob.BACKUP).guard(this::run));
     }
 
@@ -73,14 +78,14 @@ public final class ContinuousBackup implements BackupService.Running {
     public void close() {
         stopping = true;
         try {
-            long deadline = System.nanoTime() + (health.isFailing(Job.CHANGES) ? POLL : LAST_UPLOAD_TIMEOUT).toNanos();
-            var _ = thread.join(Duration.ofNanos(deadline - System.nanoTime()));
-            upkeep.await(Duration.ofNanos(deadline - System.nanoTime()));
+            long deadline = source.nanoTime() + (health.isFailing(Job.CHANGES) ? POLL : LAST_UPLOAD_TIMEOUT).toNanos();
+            var _ = source.await(thread.ended(), Duration.ofNanos(deadline - source.nanoTime()));
+            upkeep.await(Duration.ofNanos(deadline - source.nanoTime()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         health.stop(!thread.isAlive());
-        thread.interrupt();
+        thread.interrupt().run();
         upkeep.cancel();
         Optional.ofNullable(store).ifPresent(ObjectStore::close);
         source.log().close();
@@ -89,17 +94,17 @@ public final class ContinuousBackup implements BackupService.Running {
     private void run() {
         try {
             while (!stopping) {
-                long began = System.nanoTime();
+                long began = source.nanoTime();
                 long leader = source.member().status().leaderId();
                 boolean done = round();
                 long due = done
                         ? began + source.lagNanos() / 2
-                        : System.nanoTime() + Math.min(MAX_RETRY_NANOS, source.lagNanos() / 2);
+                        : source.nanoTime() + Math.min(MAX_RETRY_NANOS, source.lagNanos() / 2);
                 while (!stopping
-                        && System.nanoTime() - due < 0
+                        && source.nanoTime() - due < 0
                         && leader == source.member().status().leaderId()
                         && !(done && upkeep.takeNews())) {
-                    Thread.sleep(POLL);
+                    source.sleep(POLL);
                 }
             }
             var _ = round();
@@ -111,12 +116,13 @@ public final class ContinuousBackup implements BackupService.Running {
     private boolean round() throws InterruptedException {
         try {
             if (uploader == null) {
-                ObjectStore opened = ObjectStore.open(
-                        source.settings().url(),
-                        new DiskReserve(
-                                source.log().directories(),
-                                () -> source.log().wantedBytes()
-                                        + source.settings().minFreeBytes()));
+                ObjectStore opened = source.host()
+                        .open(
+                                source.settings().url(),
+                                new DiskReserve(
+                                        source.log().directories(),
+                                        () -> source.log().wantedBytes()
+                                                + source.settings().minFreeBytes()));
                 store = opened;
                 uploader = new Uploader(source, opened, upkeep, health);
             }

@@ -19,7 +19,7 @@ final class Upkeep {
     private volatile long dueNanos;
     private Optional<Boolean> announced = Optional.empty();
 
-    private record Started(TimelineId timeline, UpkeepRun run, Thread thread) {}
+    private record Started(TimelineId timeline, UpkeepRun run, BackupHost.Worker thread) {}
 
     Upkeep(BackupSource source, BackupHealth health) {
         this.source = source;
@@ -34,16 +34,13 @@ final class Upkeep {
             if (!valid) {
                 last.run.cancel();
             }
-            if (last.thread.isAlive() || (valid && System.nanoTime() - dueNanos < 0)) {
+            if (last.thread.isAlive() || (valid && source.nanoTime() - dueNanos < 0)) {
                 return;
             }
         }
         UpkeepRun run = new UpkeepRun(source, health, timeline, head);
         announced = Optional.of(head.restorable());
-        current = new Started(
-                timeline.id(),
-                run,
-                Thread.ofPlatform().name("backup-upkeep").daemon().start(() -> perform(run)));
+        current = new Started(timeline.id(), run, source.host().start("backup-upkeep", () -> perform(run)));
     }
 
     /// What the last run has found; until then, what the head says.
@@ -76,7 +73,7 @@ final class Upkeep {
     void await(Duration limit) throws InterruptedException {
         Started last = current;
         if (last != null) {
-            var _ = last.thread.join(limit);
+            var _ = source.await(last.thread.ended(), limit);
         }
     }
 
@@ -85,11 +82,11 @@ final class Upkeep {
     }
 
     private void perform(UpkeepRun run) {
-        long began = System.nanoTime();
+        long began = source.nanoTime();
         // A target that fails at the end of each snapshot must not keep the member busy.
-        long pause = run.perform() ? LAGS_BETWEEN_RUNS * source.lagNanos() : 2 * (System.nanoTime() - began);
+        long pause = run.perform() ? LAGS_BETWEEN_RUNS * source.lagNanos() : 2 * (source.nanoTime() - began);
         Duration retention = source.settings().retention();
-        dueNanos = System.nanoTime()
+        dueNanos = source.nanoTime()
                 + Math.min(Math.min(pause, MAX_PAUSE_NANOS), retention.isZero() ? pause : retention.toNanos() / 2);
     }
 }

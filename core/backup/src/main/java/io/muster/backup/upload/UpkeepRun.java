@@ -32,13 +32,14 @@ final class UpkeepRun {
     private final Head head;
     private volatile @Nullable Boolean restorable;
     private volatile boolean cancelled;
-    private long reportedNanos = System.nanoTime();
+    private long reportedNanos;
 
     UpkeepRun(BackupSource source, BackupHealth health, Timeline timeline, Head head) {
         this.source = source;
         this.health = health;
         this.timeline = timeline;
         this.head = head;
+        this.reportedNanos = source.nanoTime();
     }
 
     /// Empty while it is unknown.
@@ -125,8 +126,8 @@ final class UpkeepRun {
         if (cancelled) {
             throw new CancellationException();
         }
-        if (System.nanoTime() - reportedNanos > REPORT_NANOS) {
-            reportedNanos = System.nanoTime();
+        if (source.nanoTime() - reportedNanos > REPORT_NANOS) {
+            reportedNanos = source.nanoTime();
             LOG.info("uploading a backup snapshot, {} MiB so far", bytes >> 20);
         }
     }
