@@ -15,6 +15,9 @@ public record TokenKey(String name) {
     /// Holds the [Announcements].
     public static final TokenKey MOVED = new TokenKey("_moved");
 
+    /// Holds the cluster's signed heartbeat.
+    public static final TokenKey HEARTBEAT = new TokenKey("_heartbeat");
+
     /// Muster's service takes a [TokenClaim] here. The key is never stored.
     public static final TokenKey CLAIM = new TokenKey("_claim");
 

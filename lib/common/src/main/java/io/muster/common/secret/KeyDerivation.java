@@ -29,12 +29,8 @@ final class KeyDerivation {
     private KeyDerivation() {}
 
     static KeyPair derive(ClusterSecret secret, String info) {
+        byte[] seed = expand(secret, info, SEED_BYTES);
         try {
-            byte[] seed = KDF.getInstance("HKDF-SHA256")
-                    .deriveData(HKDFParameterSpec.ofExtract()
-                            .addIKM(secret.key())
-                            .addSalt(SALT)
-                            .thenExpand(info.getBytes(StandardCharsets.US_ASCII), SEED_BYTES));
             AlgorithmParameters named = AlgorithmParameters.getInstance("EC");
             named.init(new ECGenParameterSpec("secp256r1"));
             ECParameterSpec curve = named.getParameterSpec(ECParameterSpec.class);
@@ -45,7 +41,19 @@ final class KeyDerivation {
             PrivateKey key = KeyFactory.getInstance("EC").generatePrivate(new ECPrivateKeySpec(scalar, curve));
             return new KeyPair(publicKey(key, curve), key);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this runtime cannot derive P-256 keys with HKDF", e);
+            throw new IllegalStateException("this runtime cannot derive P-256 keys", e);
+        }
+    }
+
+    static byte[] expand(ClusterSecret secret, String info, int bytes) {
+        try {
+            return KDF.getInstance("HKDF-SHA256")
+                    .deriveData(HKDFParameterSpec.ofExtract()
+                            .addIKM(secret.key())
+                            .addSalt(SALT)
+                            .thenExpand(info.getBytes(StandardCharsets.US_ASCII), bytes));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this runtime has no HKDF", e);
         }
     }
 

@@ -23,6 +23,7 @@ public final class SecretRing {
 
     private final List<ClusterSecret> secrets;
     private final Map<DerivedCa.Port, List<DerivedCa>> cas = new ConcurrentHashMap<>();
+    private final Map<ClusterSecret, SigningKey> heartbeatKeys = new ConcurrentHashMap<>();
 
     public SecretRing(List<ClusterSecret> secrets) {
         this.secrets = secrets.stream().distinct().toList();
@@ -72,6 +73,13 @@ public final class SecretRing {
 
     public List<X509Certificate> trusted(DerivedCa.Port port) {
         return cas(port).stream().map(DerivedCa::certificate).toList();
+    }
+
+    /// The keys that sign the cluster's heartbeat, in the order of the secrets.
+    public List<SigningKey> heartbeatKeys() {
+        return secrets.stream()
+                .map(secret -> heartbeatKeys.computeIfAbsent(secret, _ -> SigningKey.derive(secret, "heartbeat")))
+                .toList();
     }
 
     /// Public names for the secrets: the fingerprints of their client CAs.
