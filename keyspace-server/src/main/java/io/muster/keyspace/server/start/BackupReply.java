@@ -6,7 +6,7 @@ import io.muster.member.backup.TargetState;
 public sealed interface BackupReply {
     record Done() implements BackupReply {}
 
-    /// @param state may be newer than the one that was asked for
+    /// The staged state may be newer than the one that was asked for.
     record Staged(TargetState.Restorable state) implements BackupReply {}
 
     /// A later attempt may succeed.
