@@ -29,7 +29,7 @@ public final class HeartbeatRegister {
         this.keys = keys;
     }
 
-    /// @param secrets the server's current secrets, which a rotation changes
+    /// A register that signs with the server's current secrets, which a rotation changes.
     public static HeartbeatRegister of(HeartbeatStore store, Supplier<SecretRing> secrets) {
         return new HeartbeatRegister(store, () -> secrets.get().heartbeatKeys());
     }
