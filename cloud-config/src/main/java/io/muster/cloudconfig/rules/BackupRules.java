@@ -23,7 +23,7 @@ record BackupRules(DeclaredMember member, Report.Builder report) {
 
     // An unknown option counts as suitable.
     private BackupFlags.Others others() {
-        String join = member.lacks("join") ? "" : known("join").orElse("kubernetes");
+        String join = member.lacks("join") ? "auto" : known("join").orElse("kubernetes");
         return new BackupFlags.Others(
                 !member.lacks(SecretOption.FILE_KEY),
                 member.mayBeProxy()

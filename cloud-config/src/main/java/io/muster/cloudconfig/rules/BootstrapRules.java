@@ -46,7 +46,7 @@ record BootstrapRules(DeclaredMember member, Deployment deployment, Report.Build
         join();
         member.get("join_replace_after")
                 .filter(after -> !MemberAddressRules.isOpen(after))
-                .flatMap(after -> ReplaceAfter.fault(after, !member.lacks("join")))
+                .flatMap(after -> ReplaceAfter.fault(after, !member.lacks("join", "backup_restore_after")))
                 .ifPresent(fault ->
                         refused("join_replace_after", "join_replace_after " + fault.problem(), fault.remedy()));
         Map<String, List<UrlSyntax>> members = member.initialCluster();

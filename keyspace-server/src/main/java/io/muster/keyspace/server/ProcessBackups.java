@@ -2,7 +2,6 @@ package io.muster.keyspace.server;
 
 import io.muster.common.os.Reason;
 import io.muster.host.process.StartFailure;
-import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.BackupConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.start.BackupReply;
@@ -48,8 +47,8 @@ final class ProcessBackups implements StartHost.Backups, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<BackupReply> stage(TargetState.Restorable state, MemberInfo self, long history) {
-        return attempt(() -> new BackupReply.Staged(target().stage(state, self, history, config.data(), progress)));
+    public CompletableFuture<BackupReply> stage(TargetState.Restorable state, BackupTarget.Successor successor) {
+        return attempt(() -> new BackupReply.Staged(target().stage(state, successor, config.data(), progress)));
     }
 
     @Override

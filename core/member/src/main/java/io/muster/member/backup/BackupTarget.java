@@ -8,6 +8,9 @@ import java.util.function.Consumer;
 
 /// The place of a continuous backup, as a starting server uses it. Calls block, but end if the target hangs.
 public interface BackupTarget extends AutoCloseable {
+    /// A restored cluster: its only member, its history ID, and the number of voters that it is to have.
+    record Successor(MemberInfo self, long history, int targetSize) {}
+
     /// Cheap enough for a call every few seconds.
     TargetState read() throws InterruptedException;
 
@@ -18,11 +21,11 @@ public interface BackupTarget extends AutoCloseable {
     void supersede(Supersession record) throws IOException, InterruptedException;
 
     /// Restores and verifies the newest state of a timeline in a staging directory, in place of an earlier one.
-    /// It becomes a cluster of one member, with the former cluster ID and this history ID.
+    /// It keeps its cluster ID.
     ///
     /// @return what was restored, which may be newer than `state`
     TargetState.Restorable stage(
-            TargetState.Restorable state, MemberInfo self, long history, DataSettings data, Consumer<String> progress)
+            TargetState.Restorable state, Successor successor, DataSettings data, Consumer<String> progress)
             throws IOException, InterruptedException;
 
     /// Makes the staged member that of the data directory. After a crash, it is complete or absent.

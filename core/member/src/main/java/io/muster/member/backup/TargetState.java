@@ -2,6 +2,7 @@ package io.muster.member.backup;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// The result of [BackupTarget#read].
@@ -21,7 +22,9 @@ public sealed interface TargetState {
     }
 
     /// There are none.
-    record Empty() implements Content {
+    ///
+    /// @param newest the newest timeline, if it can be restored all the same
+    record Empty(Optional<Restorable> newest) implements Content {
         @Override
         public List<String> timelines() {
             return List.of();

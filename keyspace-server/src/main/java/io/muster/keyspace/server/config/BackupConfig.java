@@ -68,7 +68,7 @@ public record BackupConfig(
 
     // A proxy may share the members' settings, and restores nothing.
     private static BackupFlags.Others others(FlagValues values) {
-        String join = values.text("join");
+        String join = values.join();
         return new BackupFlags.Others(
                 values.isGiven(SecretConfig.FILE),
                 !values.text("proxy").equals("off")

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.config;
 
 import io.muster.api.Dialect;
+import io.muster.common.etcd.BackupFlags;
 import io.muster.common.etcd.ClusterSecret;
 import io.muster.common.etcd.EtcdFlags;
 import io.muster.common.etcd.Flag;
@@ -132,6 +133,14 @@ final class FlagValues {
         // The second URL has a port of etcd 0.4. Earlier releases opened it with --compat 3.4 and 3.5 too.
         String urls = dialect.isAtLeast(Dialect.V3_6) ? flag.preset().replaceFirst(",.*", "") : flag.preset();
         return requiresTls() ? urls.replace("http://", "https://") : urls;
+    }
+
+    /// The value of `--join`. New machines need `auto` to join the one that has restored their cluster.
+    String join() {
+        boolean restores = BackupFlags.duration(text(BackupFlags.RESTORE_AFTER)).isPositive()
+                && (isGiven("discovery") || isGiven(TokenFlags.TOKEN))
+                && text("proxy").equals("off");
+        return restores && !isGiven("join") ? "auto" : text("join");
     }
 
     /// Whether a cluster secret makes `https` the default scheme.

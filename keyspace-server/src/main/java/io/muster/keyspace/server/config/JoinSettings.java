@@ -23,7 +23,7 @@ public record JoinSettings(
 
     /// Empty without `--join`.
     static Optional<JoinSettings> read(FlagValues values, TlsConfig config, Consumer<String> faults) {
-        String join = values.text("join");
+        String join = values.join();
         String after = values.text("join-replace-after");
         ReplaceAfter.fault(after, !join.isEmpty())
                 .ifPresent(fault ->

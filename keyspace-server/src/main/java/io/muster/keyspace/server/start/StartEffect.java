@@ -4,6 +4,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.TokenReply;
 import io.muster.keyspace.server.v04.MachineDiscovery;
 import io.muster.keyspace.server.v04.MachineJoin;
+import io.muster.member.backup.BackupTarget;
 import io.muster.member.backup.Supersession;
 import io.muster.member.backup.TargetState;
 import io.muster.member.cluster.JoinProtocol;
@@ -117,11 +118,11 @@ public sealed interface StartEffect<A> extends StartRequest<A> {
         }
     }
 
-    record StageRestore(TargetState.Restorable state, MemberInfo self, long history)
+    record StageRestore(TargetState.Restorable state, BackupTarget.Successor successor)
             implements StartEffect<BackupReply> {
         @Override
         public CompletableFuture<BackupReply> sendTo(StartHost host) {
-            return host.backups().stage(state, self, history);
+            return host.backups().stage(state, successor);
         }
     }
 

@@ -5,6 +5,7 @@ import io.muster.keyspace.server.bootstrap.RegisteredPeers;
 import io.muster.keyspace.server.bootstrap.TokenReply;
 import io.muster.keyspace.server.v04.MachineDiscovery;
 import io.muster.keyspace.server.v04.MachineJoin;
+import io.muster.member.backup.BackupTarget;
 import io.muster.member.backup.Supersession;
 import io.muster.member.backup.TargetState;
 import io.muster.member.cluster.JoinProtocol.Applicant;
@@ -121,7 +122,7 @@ public interface StartHost {
         CompletableFuture<BackupReply> supersede(Supersession record);
 
         /// Gives `Staged` or `Failed`.
-        CompletableFuture<BackupReply> stage(TargetState.Restorable state, MemberInfo self, long history);
+        CompletableFuture<BackupReply> stage(TargetState.Restorable state, BackupTarget.Successor successor);
 
         CompletableFuture<Void> install();
 

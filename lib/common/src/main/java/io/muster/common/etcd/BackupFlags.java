@@ -32,7 +32,7 @@ public final class BackupFlags {
             flag(
                     RESTORE_AFTER,
                     "",
-                    "restore the backup on new machines once the whole cluster has been gone for this long"),
+                    "restore the backup on new machines once the whole cluster has been gone for this long; implies --join auto"),
             flag(START_EMPTY, "", "let a new cluster start empty although the backup has these timelines, or always"));
 
     /// What the other flags must provide for `--backup-restore-after`.
@@ -85,7 +85,7 @@ public final class BackupFlags {
         }
         if (!others.heals()) {
             return Optional.of(
-                    "needs a place where new machines agree; use a discovery token with join set to auto, or the Helm chart");
+                    "needs a place where new machines agree; use a discovery token, with join unset or auto, or the Helm chart");
         }
         if (others.startEmpty().equals(ALWAYS)) {
             return Optional.of("contradicts starting empty always; remove one of the two settings");
