@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Starts a member whose identity is known, after a repair if its data is damaged.
 ///
 /// @param written what this process has written into the data directory, if anything
-/// @param joined whether a running cluster has added the member during this start
+/// @param joined whether a running cluster has added the member during this start, or it succeeds a lost one
 /// @param forced whether to start a new cluster from the member's data
 /// @param repairLimit how long to wait for the other members to grant a repair
 record MemberLaunch(

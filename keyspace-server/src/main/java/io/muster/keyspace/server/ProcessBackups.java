@@ -53,7 +53,11 @@ final class ProcessBackups implements StartHost.Backups, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> install() {
-        return change("install the restored data", () -> target().install(config.data()));
+        return change("install the restored data", () -> {
+            // A directory with both a proxy and a member could not start.
+            ProxyConversion.clear(config.dataDir());
+            target().install(config.data());
+        });
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server;
 
+import io.muster.common.heartbeat.ClusterHeartbeat;
 import io.muster.host.process.StartFailure;
 import io.muster.host.process.StopSignal;
 import io.muster.http.client.WebClient;
@@ -29,6 +30,9 @@ import io.muster.keyspace.server.start.PodReply;
 import io.muster.keyspace.server.start.PublicationReply;
 import io.muster.keyspace.server.start.StartHost;
 import io.muster.keyspace.server.start.StartStep;
+import io.muster.keyspace.server.succession.HeartbeatReading;
+import io.muster.keyspace.server.succession.HeartbeatRegister;
+import io.muster.keyspace.server.succession.HeartbeatWrite;
 import io.muster.keyspace.server.v04.MachineDiscovery;
 import io.muster.keyspace.server.v04.MachineJoin;
 import io.muster.member.cluster.BootstrapHttp;
@@ -46,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +71,7 @@ final class ProcessHost implements StartHost, AutoCloseable {
     private @Nullable JoinClient join;
     private @Nullable AgreementPort port;
     private @Nullable PodVolume volume;
+    private @Nullable HeartbeatRegister heartbeat;
     private boolean hasLookedUp;
     private boolean hasAskedPod;
 
@@ -242,6 +248,17 @@ final class ProcessHost implements StartHost, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<HeartbeatReading> readHeartbeat() {
+        return call(() -> await(heartbeat().read()));
+    }
+
+    @Override
+    public CompletableFuture<HeartbeatWrite> replaceHeartbeat(
+            HeartbeatReading.Present expected, ClusterHeartbeat next) {
+        return call(() -> await(heartbeat().replace(expected, next)));
+    }
+
+    @Override
     public Kubernetes kubernetes() {
         return new Kubernetes() {
             @Override
@@ -364,6 +381,21 @@ final class ProcessHost implements StartHost, AutoCloseable {
             return new UrlTransport(BootstrapHttp.open(proxy), DiscoveryUrl.parse(source.url()));
         } catch (IllegalArgumentException e) {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private HeartbeatRegister heartbeat() {
+        if (heartbeat == null) {
+            heartbeat = Heartbeats.register(config).orElseThrow();
+        }
+        return heartbeat;
+    }
+
+    private static <T> T await(CompletableFuture<T> result) throws InterruptedException {
+        try {
+            return result.get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("the register reports its failures as results", e);
         }
     }
 

@@ -33,6 +33,9 @@ record ProxyCondition(ServerConfig config, ClusterFile file, List<String> known,
             // The file exists once a member has responded.
             Optional<List<String>> saved = file.read();
             Optional<RunningCluster> cluster = RunningCluster.ask(http, saved.orElse(known), failures::add);
+            if (cluster.isEmpty() && !probes.awaited().isEmpty()) {
+                return new ServiceCondition(Level.FAILED, role + ", and it reaches no member; " + probes.awaited());
+            }
             if (cluster.isEmpty() || saved.isEmpty()) {
                 Optional<String> refusal = cluster.isEmpty() ? refusal(http, saved.orElse(known)) : Optional.empty();
                 return new ServiceCondition(

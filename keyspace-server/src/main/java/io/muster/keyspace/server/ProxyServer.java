@@ -172,6 +172,11 @@ public final class ProxyServer implements RunningServer {
         return conditions.current();
     }
 
+    /// Says what this proxy waits for, whenever it reaches no healthy member.
+    void waitsFor(String reason) {
+        condition.probes().waitsFor(reason);
+    }
+
     ConditionList conditions() {
         return conditions;
     }

@@ -118,11 +118,17 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
             }
             start.close();
             return switch (outcome) {
+                case StartStep.Restored _ -> {
+                    sockets.close();
+                    metrics.close();
+                    yield start(config, machine, repairLimit);
+                }
                 case StartStep.Resume(Membership membership, int removalStatus) -> {
                     MemberMode own = MemberMode.resume(config, tls, !origin.isEmpty(), mode);
+                    boolean succeeds = new StartFiles(config).holdsSuccessor();
                     yield KeyspaceServer.start(
                             new MemberLaunch(
-                                    config, membership, tls, metrics, own, written, false, machine, repairLimit),
+                                    config, membership, tls, metrics, own, written, succeeds, machine, repairLimit),
                             sockets,
                             removalStatus);
                 }

@@ -5,6 +5,7 @@ import io.muster.common.os.ServiceCondition;
 import io.muster.host.process.StartFailure;
 import io.muster.http.server.ClientSockets;
 import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.keyspace.server.bootstrap.StartProgress;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.keyspace.server.start.StartStep;
@@ -31,6 +32,7 @@ public final class StandbyServer implements RunningServer {
     // Guarded by this.
     private RunningServer current;
     private volatile boolean failed;
+    private volatile String restarting = "";
 
     private StandbyServer(
             ServerConfig config,
@@ -97,7 +99,8 @@ public final class StandbyServer implements RunningServer {
         synchronized (this) {
             server = current;
         }
-        return server.condition();
+        String reason = restarting;
+        return reason.isEmpty() ? server.condition() : new ServiceCondition(ServiceCondition.Level.WAITING, reason);
     }
 
     @Override
@@ -125,7 +128,12 @@ public final class StandbyServer implements RunningServer {
         try {
             StartStep.Outcome outcome;
             try (start) {
-                outcome = start.await();
+                outcome = StartProgress.observe(this::reportWait, start::await);
+            }
+            if (outcome instanceof StartStep.Restored) {
+                becomeSuccessor(proxy).awaitStop();
+                close();
+                return;
             }
             if (!(outcome instanceof StartStep.NewMember member)) {
                 // It stays a proxy.
@@ -142,6 +150,32 @@ public final class StandbyServer implements RunningServer {
             failed = true;
         }
         close();
+    }
+
+    // Such a proxy may wait to restore its cluster, which its own checks cannot tell.
+    private synchronized void reportWait(String reason) {
+        if (current instanceof ProxyServer proxy
+                && config.backup()
+                        .filter(backup -> backup.restoreAfter().isPositive())
+                        .isPresent()) {
+            proxy.waitsFor(MetricsUrls.withoutCredentials(reason, config.source()));
+        }
+    }
+
+    // The start may wait, so it must not hold the lock.
+    private RunningServer becomeSuccessor(ProxyServer proxy) throws StartFailure, InterruptedException {
+        restarting = "this proxy has restored the backup, and becomes a member";
+        proxy.close();
+        RunningServer started = StartProgress.observe(
+                reason -> restarting = reason, () -> RunningServer.start(config, machine, MemberLaunch.UNLIMITED));
+        synchronized (this) {
+            current = started;
+            restarting = "";
+            if (closed.getCount() == 0) {
+                started.close();
+            }
+        }
+        return started;
     }
 
     private synchronized RunningServer becomeMember(StartStep.NewMember role, ProxyServer proxy)

@@ -57,6 +57,11 @@ record StartFiles(ServerConfig config) {
         return DataDir.inspectHistory(config.dataDir()).orElse(History.INHERITED);
     }
 
+    /// Whether an automatic restore has made the member, which has not run yet.
+    boolean holdsSuccessor() {
+        return DirectoryChecksums.isUnused(config.dataDir()) && history().hasId();
+    }
+
     /// Why a new member could not start here.
     Optional<String> objection() {
         Path wal = config.data().walDir();

@@ -4,7 +4,7 @@ import io.muster.host.process.StartFailure;
 import java.util.function.Consumer;
 
 /// Tells the caller of a server's start what that start is waiting for. Only the starting thread reports, so a running
-/// proxy that asks for a place does not.
+/// proxy that asks for a place has its own listener.
 public final class StartProgress {
     private static final ScopedValue<Consumer<String>> LISTENER = ScopedValue.newInstance();
 

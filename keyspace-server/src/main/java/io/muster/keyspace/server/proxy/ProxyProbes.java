@@ -46,10 +46,13 @@ public final class ProxyProbes implements AutoCloseable {
     private final VoterSurvey survey = new VoterSurvey(new Requests());
     private final SharedCheck<SpareReadiness> voters;
     private final SharedCheck<String> health;
-    private final Prompt promptHealth = new Prompt(this::readFault);
+    private final Prompt promptHealth = new Prompt(() ->
+            readFault().thenApply(fault -> fault.isEmpty() || awaited().isEmpty() ? fault : fault + "; " + awaited()));
     private final Prompt promptVoters = new Prompt(() -> voters().thenApply(found -> found.obstacle()
             .map(reason -> "this server runs as a proxy instead of a member, and " + reason)
             .orElse("")));
+
+    private volatile String awaited = "";
 
     /// @param fallback whether the server was meant to be a member
     public ProxyProbes(ClusterEndpoints endpoints, boolean fallback, ClientTls toPeers, ClientTls toClientPorts) {
@@ -60,6 +63,16 @@ public final class ProxyProbes implements AutoCloseable {
         this.figures = new PeerFigures(toPeers);
         this.voters = new SharedCheck<>(this::surveyVoters, Scheduler.SYSTEM);
         this.health = new SharedCheck<>(this::askEndpoints, Scheduler.SYSTEM);
+    }
+
+    /// Adds the reason why this proxy is no member to a failed check.
+    public void waitsFor(String reason) {
+        awaited = reason;
+    }
+
+    /// That reason; empty if there is none.
+    public String awaited() {
+        return awaited;
     }
 
     /// The state of the voters after this call.

@@ -14,11 +14,19 @@ import java.util.Optional;
 /// made once, and time stands still. Of earlier rounds, the latest result of each type is kept.
 public final class ClusterObservation {
     private static final int REPORTS_MAX = 256;
+    // A longer round means that the process or the machine has stood still, and has seen nothing meanwhile.
+    private static final long ROUND_NANOS_MAX = Duration.ofSeconds(15).toNanos();
 
     private record Result(Object value, long nanos) {}
 
     /// @param count the consecutive waits with this cause
-    private record Waiting(WaitCause cause, long sinceNanos, int count) {}
+    /// @param lastNanos when the latest of them began
+    private record Waiting(WaitCause cause, long sinceNanos, int count, long lastNanos, long watchedNanos) {
+        Waiting repeatedAt(long nanos) {
+            long watched = watchedNanos + Math.min(nanos - lastNanos, ROUND_NANOS_MAX);
+            return new Waiting(cause, sinceNanos, count + 1, nanos, watched);
+        }
+    }
 
     private record Past(
             Map<Class<?>, Result> results,
@@ -75,8 +83,8 @@ public final class ClusterObservation {
 
     ClusterObservation after(StartStep.Wait wait, long nowNanos) {
         Waiting waiting = waitingFor(wait.cause())
-                .map(same -> new Waiting(same.cause(), same.sinceNanos(), same.count() + 1))
-                .orElseGet(() -> new Waiting(wait.cause(), nowNanos, 1));
+                .map(same -> same.repeatedAt(nowNanos))
+                .orElseGet(() -> new Waiting(wait.cause(), nowNanos, 1, nowNanos, 0));
         Map<WaitCause.Kind, Integer> waits = new HashMap<>(past.waits());
         waits.merge(wait.cause().kind(), 1, Integer::sum);
         // Only between rounds, so that a round never repeats a report.
@@ -121,6 +129,11 @@ public final class ClusterObservation {
         return waitingFor(cause)
                 .filter(same -> nanos - same.sinceNanos() >= period.toNanos())
                 .isPresent();
+    }
+
+    /// For how long all waits have had this cause, without the time in which this server has not looked.
+    Duration watched(WaitCause cause) {
+        return Duration.ofNanos(waitingFor(cause).map(Waiting::watchedNanos).orElse(0L));
     }
 
     /// The number of consecutive waits with this cause.

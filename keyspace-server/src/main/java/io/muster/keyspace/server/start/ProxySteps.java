@@ -52,7 +52,13 @@ final class ProxySteps {
         }
         // The discovery service is asked only while no member is known to respond.
         Sighting seen = lookAtKnownMembers(in);
-        if (seen.responses().isEmpty()) {
+        if (!seen.responses().isEmpty()) {
+            RestoreSteps.standDown(in);
+        } else {
+            Optional<StartStep> restore = RestoreSteps.atToken(in);
+            if (restore.isPresent()) {
+                return restore.get();
+            }
             KnownCluster known = settings.hasToken() ? TokenSteps.awaitCluster(in) : ListSteps.known(in);
             if (settings.hasToken() && settings.secret().isPresent() && known.publishedId() == 0) {
                 InitialCluster initial = known.initial().orElseThrow();

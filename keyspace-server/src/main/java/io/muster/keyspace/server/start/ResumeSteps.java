@@ -38,6 +38,10 @@ final class ResumeSteps {
         }
         LocalData.StoredMember member = stored.get();
         MemberIdentity identity = member.identity();
+        Optional<StartStep> succession = SuccessionCheck.next(in, member);
+        if (succession.isPresent()) {
+            return succession.get();
+        }
         if (isPod) {
             PodSteps.requireAdmission(in, member);
         }

@@ -1,7 +1,10 @@
 package io.muster.keyspace.server.start;
 
+import io.muster.common.heartbeat.ClusterHeartbeat;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.TokenReply;
+import io.muster.keyspace.server.succession.HeartbeatReading;
+import io.muster.keyspace.server.succession.HeartbeatWrite;
 import io.muster.keyspace.server.v04.MachineDiscovery;
 import io.muster.keyspace.server.v04.MachineJoin;
 import io.muster.member.backup.BackupTarget;
@@ -119,10 +122,10 @@ public sealed interface StartEffect<A> extends StartRequest<A> {
     }
 
     record StageRestore(TargetState.Restorable state, BackupTarget.Successor successor)
-            implements StartEffect<BackupReply> {
+            implements StartEffect<Staging> {
         @Override
-        public CompletableFuture<BackupReply> sendTo(StartHost host) {
-            return host.backups().stage(state, successor);
+        public CompletableFuture<Staging> sendTo(StartHost host) {
+            return host.backups().stage(state, successor).thenApply(reply -> new Staging(successor.history(), reply));
         }
     }
 
@@ -133,10 +136,19 @@ public sealed interface StartEffect<A> extends StartRequest<A> {
         }
     }
 
-    record DiscardRestore() implements StartEffect<DiscardRestore> {
+    record DiscardRestore() implements StartEffect<Staging> {
         @Override
-        public CompletableFuture<DiscardRestore> sendTo(StartHost host) {
-            return host.backups().discard().thenApply(_ -> this);
+        public CompletableFuture<Staging> sendTo(StartHost host) {
+            return host.backups().discard().thenApply(_ -> Staging.DISCARDED);
+        }
+    }
+
+    /// Renews the heartbeat, adds a waiting server to it, or claims the succession.
+    record ReplaceHeartbeat(HeartbeatReading.Present expected, ClusterHeartbeat next)
+            implements StartEffect<HeartbeatWrite> {
+        @Override
+        public CompletableFuture<HeartbeatWrite> sendTo(StartHost host) {
+            return host.replaceHeartbeat(expected, next);
         }
     }
 }

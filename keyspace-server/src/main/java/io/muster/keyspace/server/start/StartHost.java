@@ -1,8 +1,11 @@
 package io.muster.keyspace.server.start;
 
+import io.muster.common.heartbeat.ClusterHeartbeat;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.RegisteredPeers;
 import io.muster.keyspace.server.bootstrap.TokenReply;
+import io.muster.keyspace.server.succession.HeartbeatReading;
+import io.muster.keyspace.server.succession.HeartbeatWrite;
 import io.muster.keyspace.server.v04.MachineDiscovery;
 import io.muster.keyspace.server.v04.MachineJoin;
 import io.muster.member.backup.BackupTarget;
@@ -86,6 +89,11 @@ public interface StartHost {
 
     /// Gives `Added` or `Declined`.
     CompletableFuture<JoinReply> commitJoin(String endpoint, Applicant self, boolean grows, JoinPlan plan);
+
+    /// Only called with `--backup-restore-after`. See `HeartbeatRegister`.
+    CompletableFuture<HeartbeatReading> readHeartbeat();
+
+    CompletableFuture<HeartbeatWrite> replaceHeartbeat(HeartbeatReading.Present expected, ClusterHeartbeat next);
 
     /// Only called with `--join kubernetes`.
     Kubernetes kubernetes();

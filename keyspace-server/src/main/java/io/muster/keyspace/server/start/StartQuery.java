@@ -2,6 +2,7 @@ package io.muster.keyspace.server.start;
 
 import io.muster.keyspace.server.bootstrap.RegisteredPeers;
 import io.muster.keyspace.server.bootstrap.TokenReply;
+import io.muster.keyspace.server.succession.HeartbeatReading;
 import io.muster.member.backup.TargetState;
 import io.muster.member.cluster.JoinProtocol;
 import io.muster.member.cluster.PeerProbe;
@@ -83,6 +84,13 @@ public sealed interface StartQuery<A> extends StartRequest<A> {
         @Override
         public CompletableFuture<Optional<String>> sendTo(StartHost host) {
             return host.checkDataDir();
+        }
+    }
+
+    record ReadHeartbeat() implements StartQuery<HeartbeatReading> {
+        @Override
+        public CompletableFuture<HeartbeatReading> sendTo(StartHost host) {
+            return host.readHeartbeat();
         }
     }
 

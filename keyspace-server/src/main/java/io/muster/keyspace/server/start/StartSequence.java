@@ -52,7 +52,9 @@ public final class StartSequence {
                 AdmissionSteps.attempt(
                         in, urls.endpoints(), AdmissionSteps.applicant(settings, 0, 0), true, AdmissionSteps::refusal);
             case StartSettings.Joining.Auto _, StartSettings.Joining.None _ ->
-                settings.hasToken() ? TokenSteps.next(in) : ListSteps.next(in);
+                settings.hasToken()
+                        ? RestoreSteps.atToken(in).orElseGet(() -> TokenSteps.next(in))
+                        : ListSteps.next(in);
         };
     }
 }

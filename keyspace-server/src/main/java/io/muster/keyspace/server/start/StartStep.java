@@ -38,6 +38,10 @@ public sealed interface StartStep
     /// @param removalStatus the exit status if the member learns that it was removed
     record Resume(Membership membership, int removalStatus) implements Outcome {}
 
+    /// The data directory now holds a restored member. The caller starts the server again, because the data
+    /// decides how it is set up.
+    record Restored() implements Outcome {}
+
     /// Starts a member that has no data yet.
     sealed interface NewMember extends Outcome {
         Membership membership();

@@ -74,7 +74,7 @@ final class TokenSteps {
         if (!roster.isComplete()) {
             PublicationReply.Read published = TokenReader.publication(in, roster);
             if (published.cluster().isPresent()) {
-                return known(Optional.empty(), published);
+                return known(in, Optional.empty(), published);
             }
         }
         return known(in, TokenReader.awaitFull(in, roster, ""));
@@ -100,7 +100,7 @@ final class TokenSteps {
     private static Optional<KnownCluster> owner(StartInput in, RegisteredPeers roster, boolean wouldRegister) {
         PublicationReply.Read published = TokenReader.publication(in, roster);
         if (published.cluster().isPresent()) {
-            return Optional.of(known(Optional.empty(), published));
+            return Optional.of(known(in, Optional.empty(), published));
         }
         if (!wouldRegister || !in.settings().expectsHealing()) {
             return Optional.empty();
@@ -141,7 +141,7 @@ final class TokenSteps {
         try {
             InitialCluster initial = TokenReader.parse(in.settings(), full);
             if (initial.members().size() == full.size()) {
-                return known(Optional.of(initial), TokenReader.publication(in, full));
+                return known(in, Optional.of(initial), TokenReader.publication(in, full));
             }
             refusal = errors.duplicateName(full.text());
         } catch (IllegalArgumentException e) {
@@ -151,12 +151,16 @@ final class TokenSteps {
         if (published.cluster().isEmpty()) {
             throw new StartInput.Decided(DiscoveryFailure.of(in, refusal));
         }
-        return known(Optional.empty(), published);
+        return known(in, Optional.empty(), published);
     }
 
-    private static KnownCluster known(Optional<InitialCluster> initial, PublicationReply.Read published) {
+    private static KnownCluster known(
+            StartInput in, Optional<InitialCluster> initial, PublicationReply.Read published) {
+        List<String> hints = Stream.concat(published.peerUrls().stream(), RestoreSteps.recordedUrls(in).stream())
+                .distinct()
+                .toList();
         return new KnownCluster(
-                initial, published.cluster().map(PublishedCluster::clusterId).orElse(0L), published.peerUrls());
+                initial, published.cluster().map(PublishedCluster::clusterId).orElse(0L), hints);
     }
 
     private static StartStep atFullToken(StartInput in, RegisteredPeers roster, MemberInfo atOwnAddress) {

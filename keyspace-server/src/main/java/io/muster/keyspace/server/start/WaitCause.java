@@ -27,6 +27,11 @@ public record WaitCause(Kind kind, long subject) {
         REFUSED_AS_PROXY(Volume.WARNING),
         REMOVAL_UNCONFIRMED(Volume.WARNING),
         FORCED_AGAIN(Volume.ONCE),
+        CLUSTER_SILENT(Volume.WARNING),
+        RESTORE_BLOCKED(Volume.WARNING),
+        SUCCESSION_NOTICE(Volume.WARNING),
+        SUCCESSION_UNKNOWN(Volume.WARNING),
+        HEARTBEAT_CHANGING(Volume.ONCE),
         KUBERNETES(Volume.WARNING),
         V04_PEERS(Volume.ONCE);
 

@@ -131,6 +131,7 @@ final class MachineProcess {
                     start();
                 }
             }
+            case StartStep.Restored _ -> world.found(machine + " restores without a backup");
             case StartStep.Refuse refusal -> machine.exit(refusal.exitCode(), refusal.message());
             case StartStep.Standby _ -> world.found(machine + " stands by as in etcd 0.4");
         }

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.simulation;
 
+import io.muster.common.heartbeat.ClusterHeartbeat;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.DiscoveryRefusal;
 import io.muster.keyspace.server.bootstrap.RegisteredPeers;
@@ -12,6 +13,8 @@ import io.muster.keyspace.server.start.LocalData;
 import io.muster.keyspace.server.start.PublicationReply;
 import io.muster.keyspace.server.start.StartHost;
 import io.muster.keyspace.server.start.StartStep;
+import io.muster.keyspace.server.succession.HeartbeatReading;
+import io.muster.keyspace.server.succession.HeartbeatWrite;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.member.cluster.JoinProtocol.Applicant;
 import io.muster.member.cluster.JoinProtocol.JoinPlan;
@@ -235,6 +238,17 @@ record SimulatedHost(Machines machines, SimulatedMachine machine, MachineProcess
     @Override
     public CompletableFuture<DnsReply> lookUpDns() {
         throw notConfigured("DNS discovery");
+    }
+
+    @Override
+    public CompletableFuture<HeartbeatReading> readHeartbeat() {
+        throw notConfigured("a heartbeat");
+    }
+
+    @Override
+    public CompletableFuture<HeartbeatWrite> replaceHeartbeat(
+            HeartbeatReading.Present expected, ClusterHeartbeat next) {
+        throw notConfigured("a heartbeat");
     }
 
     @Override

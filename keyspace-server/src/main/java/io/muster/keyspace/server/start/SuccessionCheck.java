@@ -1,0 +1,104 @@
+package io.muster.keyspace.server.start;
+
+import io.muster.keyspace.server.succession.HeartbeatReading;
+import io.muster.keyspace.server.succession.HeartbeatWrite;
+import io.muster.member.backup.Supersession;
+import io.muster.member.backup.TargetState;
+import io.muster.member.cluster.RunningCluster;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/// Keeps a member with data from serving if a restored cluster has succeeded its own.
+final class SuccessionCheck {
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final Duration CONFLICT_PAUSE = Duration.ofMillis(100);
+    // Members that start together overtake each other, and each of their writes delays a claim just as well.
+    private static final int CONFLICTS_MAX = 5;
+
+    private SuccessionCheck() {}
+
+    /// Empty if the member may start.
+    static Optional<StartStep> next(StartInput in, LocalData.StoredMember member) {
+        if (in.settings().restoreAfter().isEmpty()) {
+            return Optional.empty();
+        }
+        long history = in.need(new StartQuery.ReadHistory()).id();
+        TargetState target = in.need(new StartQuery.ReadBackup());
+        HeartbeatReading reading = in.need(new StartQuery.ReadHeartbeat());
+        if ((reading instanceof HeartbeatReading.Present present
+                        && present.heartbeat().supersedes(history))
+                || (target instanceof TargetState.Read read
+                        && read.superseded().stream().map(Supersession::history).anyMatch(id -> id == history))) {
+            return Optional.of(superseded(in, member, history));
+        }
+        if (reading instanceof HeartbeatReading.Present present
+                && present.heartbeat().clusterId() == member.identity().clusterId()) {
+            return renew(in, present);
+        }
+        // An empty target may be the wrong one, and a token without a heartbeat may have lost it.
+        boolean known = target instanceof TargetState.Read read
+                && (!(read.content() instanceof TargetState.Empty(var newest) && newest.isEmpty())
+                        || !(reading instanceof HeartbeatReading.Unreadable));
+        return known || history == 0 || hasLeader(in, member, history)
+                ? Optional.empty()
+                : Optional.of(new StartStep.Wait(
+                        WaitCause.Kind.SUCCESSION_UNKNOWN.cause(),
+                        "this member starts once it can tell that no restored cluster has succeeded its own. The heartbeat: "
+                                + describe(reading) + ". The backup target: "
+                                + (target instanceof TargetState.Unreadable(String reason) ? reason : "it is empty")
+                                + ". To start without this check, remove --backup-restore-after",
+                        PAUSE));
+    }
+
+    /// Whether an automatic restore has made this member, which has not run yet. An operator's has no history ID.
+    static boolean isSuccessor(StartInput in, LocalData.StoredMember member) {
+        return member.restored() && in.need(new StartQuery.ReadHistory()).hasId();
+    }
+
+    private static StartStep superseded(StartInput in, LocalData.StoredMember member, long history) {
+        if (isSuccessor(in, member)) {
+            in.report(StartStep.Level.WARNING, "another server has restored the backup before this one could serve it");
+            return in.change(new StartEffect.SetDataAside());
+        }
+        return new StartStep.Refuse(
+                StartStep.Refuse.FINAL,
+                "this member stays out: a cluster that was restored from the backup has succeeded its history "
+                        + Long.toHexString(history) + ". Its data stays in "
+                        + in.settings().dataDir()
+                        + ", and may have writes that the backup lacked. To join the restored cluster, move that directory away");
+    }
+
+    // The swap orders this start against a claim: either the claim fails, or the next round reads it.
+    private static Optional<StartStep> renew(StartInput in, HeartbeatReading.Present present) {
+        WaitCause.Kind conflict = WaitCause.Kind.HEARTBEAT_CHANGING;
+        var renewal = new StartEffect.ReplaceHeartbeat(
+                present, present.heartbeat().renewed(in.seen().random()));
+        return in.seen().repetitions(conflict.cause()) < CONFLICTS_MAX
+                        && in.need(renewal) instanceof HeartbeatWrite.Overtaken
+                ? Optional.of(new StartStep.Wait(conflict.cause(), "", CONFLICT_PAUSE))
+                : Optional.empty();
+    }
+
+    private static boolean hasLeader(StartInput in, LocalData.StoredMember member, long history) {
+        for (RunningCluster peer : Sighting.at(
+                        in,
+                        StartInput.peerUrls(member.identity().members()),
+                        Set.of(member.identity().clusterId()))
+                .responses()) {
+            if (peer.history() == history && peer.leaderId() != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static String describe(HeartbeatReading reading) {
+        return switch (reading) {
+            case HeartbeatReading.Present _ -> "it is another cluster's";
+            case HeartbeatReading.Absent _ -> "there is none";
+            case HeartbeatReading.Unverified unverified -> unverified.reason();
+            case HeartbeatReading.Unreadable(String reason) -> reason;
+        };
+    }
+}
