@@ -2,6 +2,8 @@
 # The stack is for exports and imports of 1,000 levels.
 jvm_options="-Xss8m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData --enable-native-access=ALL-UNNAMED"
 archive=$home/cds/etcdctl.jsa
+# For a container in which the command shares its variables and its memory with a member.
+[ -z "${MUSTER_ETCDCTL_JAVA_OPTS:-}" ] || MUSTER_JAVA_OPTS="${MUSTER_JAVA_OPTS:-} $MUSTER_ETCDCTL_JAVA_OPTS"
 
 # A short class path starts faster. Offline commands need every library; the archive still matches, because the longer
 # class path starts with the short one.

@@ -33,7 +33,7 @@ persistence:
   # Empty for the default class.
   storageClass: ""
 
-# The heap is half of the memory limit.
+# The heap is half of the memory limit. etcdctl gets 15 % beside a member.
 resources:
   requests: {cpu: 100m, memory: 1Gi}
   limits: {memory: 1Gi}
@@ -63,6 +63,7 @@ terminationGracePeriodSeconds: 604800
 
 # Further flags of etcd, such as --auto-compaction-retention=1h.
 extraArgs: []
+# Further variables, such as {name: HTTPS_PROXY, value: "http://proxy:3128"} for the backup.
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
@@ -74,6 +75,10 @@ backup:
   credentialsSecret: ""
   # A Secret whose key backup-key encrypts the backup.
   keySecret: ""
+  # Such as 10m: if all volumes are lost, the pods restore the backup once the cluster has been gone for this long.
+  restoreAfter: ""
+  # A new cluster waits beside an existing backup. To start empty instead, list the timelines that its pods name.
+  startEmpty: []
 
 monitoring:
   # For the Prometheus Operator. The alerts need the ServiceMonitor.

@@ -31,6 +31,22 @@
 {{- if and (or .Values.backup.keySecret .Values.backup.credentialsSecret) (not .Values.backup.url) }}
 {{- fail "backup.keySecret and backup.credentialsSecret need backup.url; set it" }}
 {{- end }}
+{{- if and (or .Values.backup.restoreAfter .Values.backup.startEmpty) (not .Values.backup.url) }}
+{{- fail "backup.restoreAfter and backup.startEmpty need backup.url; set it" }}
+{{- end }}
+{{- with .Values.backup.restoreAfter }}
+{{- if not $.Values.tls.enabled }}
+{{- fail "backup.restoreAfter contradicts tls.enabled=false, because only holders of the cluster secret may restore; remove it" }}
+{{- end }}
+{{- if eq (toString $.Values.backup.startEmpty) "always" }}
+{{- fail "backup.restoreAfter contradicts backup.startEmpty=always; remove one of them" }}
+{{- end }}
+{{- /* The members need 10 s, and twice the backup's lag. */}}
+{{- $setsLag := regexMatch "(?i)backup.max.lag" (toJson (list $.Values.extraArgs $.Values.extraEnv)) }}
+{{- if regexMatch ($setsLag | ternary "^[0-9]s$" "^1?[0-9]s$") . }}
+{{- fail (printf "backup.restoreAfter=%s is too short; use more than a restart of all pods takes, such as 10m" .) }}
+{{- end }}
+{{- end }}
 {{- if and .Values.monitoring.alerts (not .Values.monitoring.serviceMonitor) }}
 {{- fail "monitoring.alerts needs monitoring.serviceMonitor=true; set it" }}
 {{- end }}

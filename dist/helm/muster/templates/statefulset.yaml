@@ -67,6 +67,7 @@ spec:
           args: {{ toJson . }}
           {{- end }}
           # A pod opens the port only once it has the cluster secret, and a restart would not help it.
+          # From then on, /livez passes however long the pod waits or restores.
           startupProbe:
             {httpGet: {path: /livez, port: metrics}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 1800, terminationGracePeriodSeconds: 15}
           # A member that hangs does not get the pod's grace period.
@@ -87,6 +88,10 @@ spec:
             - {name: ETCD_ADVERTISE_CLIENT_URLS, value: "{{ include "muster.podUrl" . }}:2379"}
             - {name: ETCD_INITIAL_ADVERTISE_PEER_URLS, value: "{{ include "muster.podUrl" . }}:2380"}
             - {name: MUSTER_JAVA_OPTS, value: {{ print "-XX:MaxRAMPercentage=50 " (.Values.javaOptions | default "") | trim | quote }}}
+            {{- if not .Values.maintenance }}
+            # If etcdctl exceeded the limit that it shares with the member, the kernel would kill both.
+            - {name: MUSTER_ETCDCTL_JAVA_OPTS, value: "-XX:MaxRAMPercentage=15"}
+            {{- end }}
             - {name: ETCDCTL_API, value: "3"}
             {{- if .Values.tls.enabled }}
             - {name: ETCD_CLUSTER_SECRET_FILE, value: /etc/muster/secret/cluster-secret}
@@ -106,6 +111,12 @@ spec:
             {{- end }}
             {{- if .Values.backup.keySecret }}
             - {name: ETCD_BACKUP_KEY_FILE, value: /etc/muster/backup/backup-key}
+            {{- end }}
+            {{- with .Values.backup.restoreAfter }}
+            - {name: ETCD_BACKUP_RESTORE_AFTER, value: {{ quote . }}}
+            {{- end }}
+            {{- with .Values.backup.startEmpty }}
+            - {name: ETCD_BACKUP_START_EMPTY, value: {{ join "," . | quote }}}
             {{- end }}
             {{- range .Values.extraEnv }}
             - {{ toJson . }}

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The rendered manifests. `./muster kubernetes` runs them.
 @Tag("integration")
@@ -35,6 +36,7 @@ class HelmChartTest {
             Path.of("../dist/helm/muster").toAbsolutePath().toString();
     private static final String MONITORING =
             "monitoring.serviceMonitor=true,monitoring.alerts=true,monitoring.dashboard=true";
+    private static final String TIMELINE = "0123456789abcdef-0123456789abcdef-";
     private static final YAMLMapper YAML = new YAMLMapper();
 
     @TempDir
@@ -142,6 +144,33 @@ class HelmChartTest {
     }
 
     @Test
+    void anAutomaticRestoreIsOneValueAndNeedsNoFurtherRights() throws Exception {
+        Map<String, JsonNode> plain = render("backup.url=s3://b/p");
+        Map<String, JsonNode> objects = render("backup.url=s3://b/p,backup.restoreAfter=1h30m");
+        assertEquals(Duration.ZERO, config(plain).backup().orElseThrow().restoreAfter());
+        assertEquals(
+                Duration.ofMinutes(90), config(objects).backup().orElseThrow().restoreAfter());
+        for (String name : List.of("Role/db-muster", "ConfigMap/db-muster")) {
+            assertEquals(object(plain, name), object(objects, name));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"always", TIMELINE + "1", "{" + TIMELINE + "1," + TIMELINE + "2}"})
+    void theChoiceToStartEmptyReachesThePod(String value) throws Exception {
+        ServerConfig config = config(render("backup.url=s3://b/p,backup.startEmpty=" + value));
+        assertEquals(
+                value.replaceAll("[{}]", ""),
+                String.join(",", config.backup().orElseThrow().startEmpty()));
+    }
+
+    @Test
+    void etcdctlHasLessMemoryOnlyBesideAMember() throws IOException {
+        assertEquals("-XX:MaxRAMPercentage=15", variables(render("replicas=3")).get("MUSTER_ETCDCTL_JAVA_OPTS"));
+        assertFalse(variables(render("maintenance=true")).containsKey("MUSTER_ETCDCTL_JAVA_OPTS"));
+    }
+
+    @Test
     void theAlertsAreValidAndLimitedToTheRelease() throws IOException {
         Map<String, JsonNode> objects = render(MONITORING);
         JsonNode rules = object(objects, "PrometheusRule/db-muster").path("spec");
@@ -171,6 +200,13 @@ class HelmChartTest {
         "tls.enabled=no, enabled",
         "tls.enabled=null, enabled",
         "backup.keySecret=key, backup.url",
+        "backup.restoreAfter=10m, need backup.url",
+        "backup.startEmpty=always, need backup.url",
+        "'backup.url=/b,backup.restoreAfter=600', restoreAfter",
+        "'backup.url=/b,backup.restoreAfter=19s', 19s is too short",
+        "'backup.url=/b,backup.restoreAfter=10m,tls.enabled=false', contradicts tls.enabled",
+        "'backup.url=/b,backup.restoreAfter=10m,backup.startEmpty=always', contradicts backup.startEmpty",
+        "'backup.url=/b,backup.startEmpty=yes', startEmpty",
         "'tls.enabled=false,tls.existingSecret=own', contradicts",
         "'tls.enabled=false,tls.certificates[0].name=a,tls.certificates[0].secret=a', contradict",
         "'tls.existingSecret=own,tls.certificates[0].name=a,tls.certificates[0].secret=own', another use",

@@ -40,8 +40,9 @@ final class KubernetesApi implements AutoCloseable {
 
     /// One version of the ConfigMap.
     ///
+    /// @param uid differs in a copy of the ConfigMap
     /// @param hadCluster whether the chart has seen a cluster, even if the values are lost
-    record Entries(String version, boolean hadCluster, Map<String, String> values) {}
+    record Entries(String uid, String version, boolean hadCluster, Map<String, String> values) {}
 
     /// What the StatefulSet says beyond its size.
     ///
@@ -121,6 +122,7 @@ final class KubernetesApi implements AutoCloseable {
     Entries read() throws IOException, InterruptedException {
         JsonNode map = send("GET", CONFIG_MAP, "", HttpURLConnection.HTTP_OK);
         return new Entries(
+                map.at("/metadata/uid").asText(),
                 map.at("/metadata/resourceVersion").asText(),
                 map.at("/metadata/annotations").has("had-cluster"),
                 map.path("data").propertyStream().collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue()
