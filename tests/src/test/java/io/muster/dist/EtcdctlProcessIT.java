@@ -193,6 +193,15 @@ class EtcdctlProcessIT {
         }
     }
 
+    @Test
+    void itsOwnJavaOptionsOverrideThoseThatItSharesWithAMember() {
+        Command result = shell("""
+                MUSTER_JAVA_OPTS='-Xmx512m -XX:+PrintCommandLineFlags' MUSTER_ETCDCTL_JAVA_OPTS=-Xmx64m $BIN/etcdctl --version
+                """);
+
+        assertTrue(result.output().contains("-XX:MaxHeapSize=67108864 "), result.output());
+    }
+
     private Command shell(String script) {
         String bin = Image.current().home().resolve("bin").toString();
         Map<String, String> variables = Map.of(

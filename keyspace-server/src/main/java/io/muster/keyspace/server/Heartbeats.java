@@ -1,6 +1,7 @@
 package io.muster.keyspace.server;
 
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.pod.PodHeartbeat;
 import io.muster.keyspace.server.succession.HeartbeatRegister;
 import io.muster.keyspace.server.succession.HeartbeatStore;
 import io.muster.keyspace.server.token.RemoteToken;
@@ -22,6 +23,7 @@ final class Heartbeats {
     }
 
     private static Optional<HeartbeatStore> store(ServerConfig config) {
-        return RemoteToken.of(config).map(TokenHeartbeat::new);
+        return config.pod().<HeartbeatStore>map(PodHeartbeat::new).or(() -> RemoteToken.of(config)
+                .map(TokenHeartbeat::new));
     }
 }

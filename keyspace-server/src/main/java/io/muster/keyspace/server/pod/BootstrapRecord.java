@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.pod;
 
+import io.muster.common.heartbeat.ClusterHeartbeat;
+import io.muster.common.heartbeat.SignedHeartbeat;
 import io.muster.common.os.DurableFile;
 import io.muster.keyspace.server.config.PodSettings;
 import io.muster.keyspace.server.start.PodReply;
@@ -19,18 +21,20 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 
 /// Keeps a StatefulSet to one cluster. Its ConfigMap names that cluster, even if every volume is lost, and lists the
-/// pods that wait without data or share the cluster with others. It also has the turn to stop.
-record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
+/// pods that wait without data or share the cluster with others. It also has the turn to stop, and
+/// the [PodHeartbeat].
+record BootstrapRecord(RecordApi api, PodSettings pod, Path dataDir) {
     private static final String CLUSTER = "cluster";
     private static final String EMPTY = "empty";
     private static final String SHARED = "member";
     private static final String STOPPING = "stopping";
+    private static final String STOPPED = "stopped";
 
     /// Claims the right to start a new cluster, for a pod without data while no member responds.
     ///
     /// @param connected whether all pods reach each other; otherwise only an earlier claim is continued
     PodReply claim(int replicas, boolean connected) throws IOException, InterruptedException {
-        KubernetesApi.Entries entries = api.read();
+        RecordApi.Entries entries = api.read();
         List<String> others = withData(entries, replicas);
         if (connected && isNew(entries) && pod.ordinal() == 0 && others.isEmpty()) {
             FilePermissions.makeDirectory(dataDir);
@@ -56,7 +60,7 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
     /// Why this pod must not create a cluster secret, which would lock out a cluster's clients.
     Optional<String> objectionToSecret(PodSecret.Volume volume) throws IOException, InterruptedException {
         int replicas = api.replicas();
-        KubernetesApi.Entries entries = api.read();
+        RecordApi.Entries entries = api.read();
         if (volume == PodSecret.Volume.EMPTY) {
             markEmpty(entries);
         }
@@ -77,43 +81,63 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
     }
 
     /// The latest turn to stop, unless it was this pod's.
-    Optional<StopRules.Turn> turnOfOther(KubernetesApi.Entries entries) {
+    Optional<StopRules.Turn> turnOfOther(RecordApi.Entries entries) {
         return turn(entries).filter(turn -> !turn.pod().equals(name()));
     }
 
     /// Returns false if another pod has changed the entries since they were read.
-    boolean takeTurn(KubernetesApi.Entries read) throws IOException, InterruptedException {
-        Map<String, String> values = new TreeMap<>(read.values());
+    boolean takeTurn(RecordApi.Entries read) throws IOException, InterruptedException {
+        // Asking the voters may take longer than the leader takes to renew the heartbeat.
+        RecordApi.Entries now = api.read();
+        Map<String, String> values = new TreeMap<>(now.values());
         values.put(STOPPING, name() + " " + UUID.randomUUID());
-        return api.replace(read, values);
+        return PodHeartbeat.others(now).equals(PodHeartbeat.others(read)) && api.replace(now, values);
     }
 
     /// Records a restored cluster in place of the former one, or returns why it must wait.
-    Optional<String> adopt(MemberIdentity restored) throws IOException, InterruptedException {
+    ///
+    /// @param history its ID, which only an automatic restore has before it runs; otherwise 0
+    Optional<String> adopt(MemberIdentity restored, long history) throws IOException, InterruptedException {
         if (restored.members().stream()
                 .noneMatch(member -> member.id() == restored.memberId() && pod.ordinalOf(member) == pod.ordinal())) {
             return Optional.of("this data was restored for another peer URL; restore it again with --replace and "
                     + pod.peerUrl());
         }
-        KubernetesApi.Entries entries = api.read();
+        RecordApi.Entries entries = api.read();
+        Optional<ClusterHeartbeat> heartbeat =
+                SignedHeartbeat.parse(PodHeartbeat.in(entries).text()).map(SignedHeartbeat::heartbeat);
+        if (heartbeat.filter(found -> found.supersedes(history)).isPresent()) {
+            return Optional.of("another pod has restored the backup since this one did");
+        }
+        // The claim keeps the old volumes out, so a pod that still has one must not hold up the successor.
+        if (heartbeat.filter(found -> found.history() == history).isPresent()) {
+            Optional<String> conflict = otherCluster(entries, restored.clusterId());
+            return conflict.isPresent() || record(entries, restored.clusterId(), true)
+                    ? conflict
+                    : adopt(restored, history);
+        }
         List<String> others = new ArrayList<>(withData(entries, api.replicas()));
         restored.members().forEach(member -> others.remove(member.name()));
         if (!others.isEmpty()) {
             return Optional.of("the restored cluster needs " + others + " to start without data; delete their volumes");
         }
-        // Without the list, so that a second restored pod does not rely on it.
+        // Without the list, so that a second restored pod does not rely on it. Without the heartbeat, so that
+        // no pod restores the newest state in place of the chosen one.
         return api.replace(entries, Map.of(CLUSTER, Long.toHexString(restored.clusterId())))
                 ? Optional.empty()
-                : adopt(restored);
+                : adopt(restored, history);
     }
 
     /// Like [#confirm], before the member runs.
     Optional<String> admit(long clusterId) throws IOException, InterruptedException {
         // The process that took the turn has ended. If this fails, the turn expires.
-        KubernetesApi.Entries entries = api.read();
-        if (turn(entries).filter(turn -> turn.pod().equals(name())).isPresent()) {
+        RecordApi.Entries entries = api.read();
+        Optional<StopRules.Turn> own = turn(entries).filter(turn -> turn.pod().equals(name()));
+        if (own.isPresent()) {
             Map<String, String> values = new TreeMap<>(entries.values());
             values.remove(STOPPING);
+            // Shows a pod that is about to take the turn that this one has had it meanwhile.
+            values.put(STOPPED, own.get().id());
             var _ = api.replace(entries, values);
         }
         return confirm(clusterId, Files.exists(soleMark()));
@@ -127,13 +151,10 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
         if (!alone && Files.deleteIfExists(soleMark())) {
             DurableFile.forceDirectory(dataDir);
         }
-        KubernetesApi.Entries entries = api.read();
-        String own = Long.toHexString(clusterId);
-        String recorded = entries.values().getOrDefault(CLUSTER, own);
-        if (!recorded.equals(own)) {
-            return Optional.of("this pod's volume has the cluster " + own + ", but the ConfigMap " + pod.set()
-                    + " names " + recorded
-                    + "; delete the volumes of the cluster that you do not need, and name the other one there");
+        RecordApi.Entries entries = api.read();
+        Optional<String> conflict = otherCluster(entries, clusterId);
+        if (conflict.isPresent()) {
+            return conflict;
         }
         // Such a copy elects itself beside the cluster that has grown since.
         if (Files.exists(soleMark()) && entries.values().containsKey(name()) && listsOtherMember(entries)) {
@@ -150,7 +171,17 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
         return Optional.empty();
     }
 
-    private boolean record(KubernetesApi.Entries entries, long clusterId, boolean alone)
+    private Optional<String> otherCluster(RecordApi.Entries entries, long clusterId) {
+        String own = Long.toHexString(clusterId);
+        String recorded = entries.values().getOrDefault(CLUSTER, own);
+        return recorded.equals(own)
+                ? Optional.empty()
+                : Optional.of("this pod's volume has the cluster " + own + ", but the ConfigMap " + pod.set()
+                        + " names " + recorded
+                        + "; delete the volumes of the cluster that you do not need, and name the other one there");
+    }
+
+    private boolean record(RecordApi.Entries entries, long clusterId, boolean alone)
             throws IOException, InterruptedException {
         Map<String, String> values = new TreeMap<>(entries.values());
         values.put(CLUSTER, Long.toHexString(clusterId));
@@ -163,24 +194,24 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
         return values.equals(entries.values()) || api.replace(entries, values);
     }
 
-    private void markEmpty(KubernetesApi.Entries entries) throws IOException, InterruptedException {
+    private void markEmpty(RecordApi.Entries entries) throws IOException, InterruptedException {
         Map<String, String> values = new TreeMap<>(entries.values());
         if (!EMPTY.equals(values.put(name(), EMPTY))) {
             var _ = api.replace(entries, values);
         }
     }
 
-    private static boolean isNew(KubernetesApi.Entries entries) {
+    private static boolean isNew(RecordApi.Entries entries) {
         return !entries.values().containsKey(CLUSTER) && !entries.hadCluster();
     }
 
-    private static Optional<StopRules.Turn> turn(KubernetesApi.Entries entries) {
+    private static Optional<StopRules.Turn> turn(RecordApi.Entries entries) {
         return Optional.ofNullable(entries.values().get(STOPPING))
                 .map(value -> new StopRules.Turn(value.split(" ", 2)[0], value));
     }
 
     // Those that have not started yet may have a volume of an earlier installation.
-    private List<String> withData(KubernetesApi.Entries entries, int replicas) {
+    private List<String> withData(RecordApi.Entries entries, int replicas) {
         return IntStream.range(0, replicas)
                 .mapToObj(pod::nameOf)
                 .filter(other ->
@@ -188,7 +219,7 @@ record BootstrapRecord(KubernetesApi api, PodSettings pod, Path dataDir) {
                 .toList();
     }
 
-    private boolean listsOtherMember(KubernetesApi.Entries entries) {
+    private boolean listsOtherMember(RecordApi.Entries entries) {
         return entries.values().entrySet().stream()
                 .anyMatch(entry ->
                         !entry.getKey().equals(name()) && entry.getValue().equals(SHARED));

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 
 /// Reads a StatefulSet and its claims, and reads and changes its ConfigMap and Secrets. May be used from any
 /// thread.
-final class KubernetesApi implements AutoCloseable {
+final class KubernetesApi implements RecordApi, AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String CONFIG_MAP = "/api/v1/namespaces/NAMESPACE/configmaps/NAME";
@@ -37,12 +37,6 @@ final class KubernetesApi implements AutoCloseable {
 
     private final PodSettings pod;
     private final WebClient http;
-
-    /// One version of the ConfigMap.
-    ///
-    /// @param uid differs in a copy of the ConfigMap
-    /// @param hadCluster whether the chart has seen a cluster, even if the values are lost
-    record Entries(String uid, String version, boolean hadCluster, Map<String, String> values) {}
 
     /// What the StatefulSet says beyond its size.
     ///
@@ -71,8 +65,8 @@ final class KubernetesApi implements AutoCloseable {
         }
     }
 
-    /// 0 also if the StatefulSet was deleted.
-    int replicas() throws IOException, InterruptedException {
+    @Override
+    public int replicas() throws IOException, InterruptedException {
         return send("GET", STATEFUL_SET + "/scale", "", HttpURLConnection.HTTP_NOT_FOUND)
                 .at("/spec/replicas")
                 .asInt();
@@ -119,7 +113,8 @@ final class KubernetesApi implements AutoCloseable {
                 .has("deletionTimestamp");
     }
 
-    Entries read() throws IOException, InterruptedException {
+    @Override
+    public Entries read() throws IOException, InterruptedException {
         JsonNode map = send("GET", CONFIG_MAP, "", HttpURLConnection.HTTP_OK);
         return new Entries(
                 map.at("/metadata/uid").asText(),
@@ -129,8 +124,8 @@ final class KubernetesApi implements AutoCloseable {
                         .asText())));
     }
 
-    /// Replaces all values, and returns false if another pod has changed them since they were read.
-    boolean replace(Entries read, Map<String, String> values) throws IOException, InterruptedException {
+    @Override
+    public boolean replace(Entries read, Map<String, String> values) throws IOException, InterruptedException {
         ObjectNode patch = JSON.createObjectNode();
         patch.putObject("metadata").put("resourceVersion", read.version());
         ObjectNode data = patch.putObject("data");

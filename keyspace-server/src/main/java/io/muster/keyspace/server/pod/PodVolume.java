@@ -4,6 +4,8 @@ import io.muster.common.os.Reason;
 import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.config.PodSettings;
 import io.muster.keyspace.server.start.PodReply;
+import io.muster.storage.DataDir;
+import io.muster.storage.History;
 import io.muster.storage.MemberIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +45,8 @@ public final class PodVolume implements AutoCloseable {
 
     public PodReply admit(MemberIdentity identity, boolean restored) throws InterruptedException {
         try {
-            Optional<String> obstacle = restored ? record.adopt(identity) : record.admit(identity.clusterId());
+            Optional<String> obstacle =
+                    restored ? record.adopt(identity, history()) : record.admit(identity.clusterId());
             return obstacle.isPresent() ? new PodReply.Denied(obstacle.get()) : new PodReply.Admitted();
         } catch (IOException e) {
             return unavailable(e);
@@ -53,6 +56,10 @@ public final class PodVolume implements AutoCloseable {
     @Override
     public void close() {
         api.close();
+    }
+
+    private long history() {
+        return DataDir.inspectHistory(record.dataDir()).map(History::id).orElse(0L);
     }
 
     private PodReply unavailable(IOException failure) {

@@ -31,7 +31,7 @@ record StopDelay(PodSettings pod, Member member, KubernetesApi api, BootstrapRec
     private static final Duration RESPONSE_TIME = Duration.ofSeconds(10);
 
     /// @param entries present with [Kubernetes.Running]
-    private record Reading(Kubernetes kubernetes, Optional<KubernetesApi.Entries> entries) {
+    private record Reading(Kubernetes kubernetes, Optional<RecordApi.Entries> entries) {
         Reading(Kubernetes kubernetes) {
             this(kubernetes, Optional.empty());
         }
@@ -100,7 +100,7 @@ record StopDelay(PodSettings pod, Member member, KubernetesApi api, BootstrapRec
             boolean stays = pod.ordinal() < replicas;
             // The removals wait for a staying pod to get its data again.
             boolean shrinking = !stays || (hasSurplus(replicas) && !api.isLosingVolume(pod.ordinal()));
-            KubernetesApi.Entries entries = api.read();
+            RecordApi.Entries entries = api.read();
             return new Reading(
                     new Kubernetes.Running(
                             replicas, shrinking, stays && intent.replacesPod(), record.turnOfOther(entries)),
@@ -152,7 +152,7 @@ record StopDelay(PodSettings pod, Member member, KubernetesApi api, BootstrapRec
                 .completeOnTimeout(Optional.empty(), RESPONSE_TIME.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private boolean takeTurn(KubernetesApi.Entries read) throws InterruptedException {
+    private boolean takeTurn(RecordApi.Entries read) throws InterruptedException {
         try {
             return record.takeTurn(read);
         } catch (IOException _) {
