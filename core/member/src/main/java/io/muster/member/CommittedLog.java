@@ -2,12 +2,14 @@ package io.muster.member;
 
 import io.muster.host.loop.Scheduler;
 import io.muster.member.replica.AppliedState;
+import io.muster.storage.BackupFile;
 import io.muster.storage.LogRecord;
 import io.muster.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// A running member's state and WAL, for a reader that follows them on its own threads.
@@ -53,6 +55,14 @@ public final class CommittedLog implements AutoCloseable {
     /// Lets the member prune the entries before this one.
     public void keepFrom(long index) {
         pin.advance(index);
+    }
+
+    public Optional<String> read(BackupFile file) throws IOException {
+        return parts.storage.read(file);
+    }
+
+    public void save(BackupFile file, String text) throws IOException {
+        parts.storage.save(file, text);
     }
 
     /// The directories whose disks the member needs.

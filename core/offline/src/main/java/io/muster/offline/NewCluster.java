@@ -6,6 +6,7 @@ import io.muster.keyspace.wire.V3Dump;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.member.replica.StoredState;
 import io.muster.offline.etcd.EtcdOrigin;
+import io.muster.storage.BackupFile;
 import io.muster.storage.DataDir;
 import io.muster.storage.Directories;
 import io.muster.storage.DirectoryChecksums;
@@ -32,8 +33,15 @@ public final class NewCluster {
     private final MemberInfo self;
     private final MemberIdentity identity;
     private final Optional<EtcdOrigin> origin;
+    private final Optional<String> backupOrigin;
 
     private NewCluster(MemberInfo self, MemberIdentity identity, Optional<EtcdOrigin> origin) {
+        this(self, identity, origin, Optional.empty());
+    }
+
+    private NewCluster(
+            MemberInfo self, MemberIdentity identity, Optional<EtcdOrigin> origin, Optional<String> backupOrigin) {
+        this.backupOrigin = backupOrigin;
         this.origin = origin;
         this.self = self;
         this.identity = identity;
@@ -79,12 +87,17 @@ public final class NewCluster {
             throw new IllegalArgumentException(
                     "the snapshot describes its origin in an unknown format; restore it with the release that saved it");
         }
-        return new NewCluster(self, identity, named);
+        return new NewCluster(self, identity, named, backupOrigin);
     }
 
     /// The same member with the origin of a snapshot that etcd saved.
     public NewCluster withOrigin(BoltSnapshot snapshot) throws IOException {
-        return new NewCluster(self, identity, Optional.of(snapshot.etcdOrigin()));
+        return new NewCluster(self, identity, Optional.of(snapshot.etcdOrigin()), backupOrigin);
+    }
+
+    /// The same member with a text for [BackupFile#ORIGIN].
+    public NewCluster withBackupOrigin(String text) {
+        return new NewCluster(self, identity, origin, Optional.of(text));
     }
 
     public MemberInfo self() {
@@ -117,6 +130,9 @@ public final class NewCluster {
             StoredState.found(scratch.directory(), walDir, identity, withoutMachines(image), v3);
             if (origin.isPresent()) {
                 origin.get().save(scratch.directory());
+            }
+            if (backupOrigin.isPresent()) {
+                BackupFile.ORIGIN.save(made, backupOrigin.get());
             }
             EtcdGuard.place(scratch.directory());
             DirectoryChecksums.write(made, walDir != null ? walDir : made.resolve("wal"));

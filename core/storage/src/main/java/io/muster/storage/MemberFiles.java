@@ -54,6 +54,14 @@ public interface MemberFiles extends MemberPaths, AutoCloseable {
         versions.save(snap().resolveSibling(""));
     }
 
+    default Optional<String> read(BackupFile file) throws IOException {
+        return file.read(snap().resolveSibling(""));
+    }
+
+    default void save(BackupFile file, String text) throws IOException {
+        file.save(snap().resolveSibling(""), text);
+    }
+
     PendingAddresses addresses();
 
     void saveAddresses(PendingAddresses addresses) throws IOException;

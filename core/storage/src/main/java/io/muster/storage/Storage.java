@@ -383,6 +383,15 @@ public final class Storage implements AutoCloseable {
         unsaved.save("the precedence", () -> files.savePrecedence(precedence));
     }
 
+    public Optional<String> read(BackupFile file) throws IOException {
+        return files.read(file);
+    }
+
+    /// May be called from any thread, but for each file from only one.
+    public void save(BackupFile file, String text) throws IOException {
+        files.save(file, text);
+    }
+
     public PeerVersions peerVersions() {
         return files.peerVersions();
     }

@@ -2,7 +2,9 @@ package io.muster.storage;
 
 import io.muster.keyspace.membership.MemberInfo;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ public final class SimulatedFiles implements MemberFiles {
     private Runnable settingAside = () -> {};
     private Precedence precedence = Precedence.NONE;
     private PeerVersions peerVersions = PeerVersions.NONE;
+    private final Map<BackupFile, String> backupFiles = new EnumMap<>(BackupFile.class);
     private String location = "original";
     private @Nullable String residence;
     private boolean wasFenced;
@@ -43,6 +46,7 @@ public final class SimulatedFiles implements MemberFiles {
         copy.mark = mark;
         copy.precedence = precedence;
         copy.peerVersions = peerVersions;
+        copy.backupFiles.putAll(backupFiles);
         copy.lacking = lacking;
         copy.formerEnd = formerEnd;
         copy.hasOld = hasOld;
@@ -203,6 +207,16 @@ public final class SimulatedFiles implements MemberFiles {
     public void savePrecedence(Precedence saved) {
         precedence = saved;
         wasFenced |= saved.fence() != null;
+    }
+
+    @Override
+    public Optional<String> read(BackupFile file) {
+        return Optional.ofNullable(backupFiles.get(file));
+    }
+
+    @Override
+    public void save(BackupFile file, String text) {
+        backupFiles.put(file, text);
     }
 
     /// Whether they have ever had a fence.

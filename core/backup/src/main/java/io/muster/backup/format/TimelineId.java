@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,14 +18,19 @@ public record TimelineId(long cluster, long history, int number) {
     /// The timelines that have a folder, by ascending number.
     public static List<TimelineId> in(ObjectStore store) throws IOException {
         return store.folders().stream()
-                .map(NAME::matcher)
+                .flatMap(name -> parse(name).stream())
+                .sorted(Comparator.comparingInt(TimelineId::number))
+                .toList();
+    }
+
+    /// Empty for a text that is not the name of a timeline.
+    public static Optional<TimelineId> parse(String text) {
+        return Optional.of(NAME.matcher(text))
                 .filter(Matcher::matches)
                 .map(name -> new TimelineId(
                         Long.parseUnsignedLong(name.group(1), 16),
                         Long.parseUnsignedLong(name.group(2), 16),
-                        Integer.parseInt(name.group(3))))
-                .sorted(Comparator.comparingInt(TimelineId::number))
-                .toList();
+                        Integer.parseInt(name.group(3))));
     }
 
     public boolean sharesHistoryWith(TimelineId other) {

@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Computes one state of a timeline in a temporary folder.
@@ -41,7 +42,8 @@ public record Rebuild(
     ///
     /// @param time it has the writes that were acknowledged before this
     /// @param revision 0 without v3 data
-    public record Reached(TimelineId timeline, Instant time, long revision, long v2Index) {
+    /// @param index the Raft index of the last entry that it has in full
+    public record Reached(TimelineId timeline, Instant time, long revision, long v2Index, long index) {
         @Override
         public String toString() {
             return "the state at " + time + " (" + (revision == 0 ? "" : "revision " + revision + ", ") + "v2 index "
@@ -57,12 +59,20 @@ public record Rebuild(
 
     private record Base(Chain chain, V3Mark mark) {}
 
+    private record Applied(Instant time, long index) {}
+
     private record Loaded(String origin, LogReplay state) {}
 
     /// Passes the state on once all objects that it needs were read and verified.
     ///
     /// @param room a directory with space for twice the data; it need not exist
     public Reached into(Path room, Target target) throws IOException, InterruptedException {
+        return intoTargetFor(room, _ -> target);
+    }
+
+    /// The same for a target that depends on the state that was reached.
+    public Reached intoTargetFor(Path room, Function<Reached, Target> targets)
+            throws IOException, InterruptedException {
         if (inventory.head().isPresent()) {
             inventory.timeline().requireKeyOf(inventory.head().get());
         } else if (point instanceof RestorePoint.Newest) {
@@ -80,10 +90,13 @@ public record Rebuild(
             Base base = download(file);
             Loaded loaded = load(file, base.mark, v3.current());
             Files.delete(file);
-            Instant time = apply(base.chain, loaded.state);
+            Applied end = apply(base.chain, loaded.state);
+            var reached =
+                    new Reached(inventory.id(), end.time, loaded.state.revision(), loaded.state.v2Index(), end.index);
+            Target target = targets.apply(reached);
             loaded.state.passTo(
                     (image, dump) -> target.take(loaded.origin, image, dump == null ? null : observed(dump)));
-            return new Reached(inventory.id(), time, loaded.state.revision(), loaded.state.v2Index());
+            return reached;
         }
     }
 
@@ -120,12 +133,12 @@ public record Rebuild(
         }
     }
 
-    private Instant apply(Chain chain, LogReplay state) throws IOException, InterruptedException {
+    private Applied apply(Chain chain, LogReplay state) throws IOException, InterruptedException {
         long lastRevision = point instanceof RestorePoint.AtRevision(long revision) ? revision : Long.MAX_VALUE;
         Instant lastTime = point instanceof RestorePoint.AtTime(Instant time) ? time : Instant.MAX;
         BackupObject done = chain.snapshot();
         if (state.revision() == lastRevision) {
-            return done.time();
+            return new Applied(done.time(), done.index());
         }
         long whole = chain.lastIndexAt(lastTime);
         long total = chain.changedBytes();
@@ -139,12 +152,15 @@ public record Rebuild(
 
                         state.apply(index, batch, lastRevision);
                         if (state.revision() >= lastRevision) {
-                            return BackupObject.roundUp(batch.time());
+                            // Only a batch of one command is known to be applied in full.
+                            boolean single = Operation.decode(batch.encoded()) instanceof Operation.Batch copy
+                                    && copy.takeCommands().size() == 1;
+                            return new Applied(BackupObject.roundUp(batch.time()), single ? index : index - 1);
                         }
                     }
                 }
                 if (end < object.index()) {
-                    return lastTime;
+                    return new Applied(lastTime, Math.max(end, done.index()));
                 }
                 compare(object, part, state);
                 state.purge();
@@ -156,13 +172,13 @@ public record Rebuild(
             Instant sound =
                     Collections.max(List.of(done.time(), chain.snapshot().time()));
             if (done.index() >= whole && !lastTime.isAfter(sound)) {
-                return lastTime;
+                return new Applied(lastTime, done.index());
             }
             throw new IOException(e.getMessage() + remedy(sound), e);
         }
         return switch (point) {
-            case RestorePoint.Newest _ -> inventory.period(chain).to();
-            case RestorePoint.AtTime(Instant time) -> time;
+            case RestorePoint.Newest _ -> new Applied(inventory.period(chain).to(), done.index());
+            case RestorePoint.AtTime(Instant time) -> new Applied(time, done.index());
             case RestorePoint.AtRevision _ -> throw beyond(inventory.period(chain), state.revision());
         };
     }

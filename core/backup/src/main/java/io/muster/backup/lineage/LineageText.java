@@ -1,0 +1,51 @@
+package io.muster.backup.lineage;
+
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Describes timelines for an operator who must choose between them.
+public record LineageText(BackupLineage lineage) {
+    /// Why a restore without options is refused, and what to do.
+    public String undecided() {
+        Optional<TimelineSummary> chosen = lineage.chosen();
+        if (chosen.isEmpty()) {
+            return choice("no timeline is known to have the writes of all others");
+        }
+        String problem = "the timeline " + chosen.get().id()
+                + " has no full snapshot: it is missing, or its upload has not finished";
+        return lineage.timelines().size() == 1 ? problem : choice(problem);
+    }
+
+    /// A problem, followed by all timelines and the commands to choose one.
+    public String choice(String problem) {
+        return problem + "; choose one with --timeline:"
+                + lineage.timelines().stream()
+                        .map(each -> "\n  " + each.id() + ": " + extent(each) + "; " + relations(each))
+                        .collect(Collectors.joining())
+                + "\nA cluster from \"etcdctl backup restore --timeline NAME\" drops the writes of the others."
+                + " To give up one timeline, run \"etcdctl backup drop --timeline NAME\"";
+    }
+
+    /// Where a timeline ends.
+    public static String extent(TimelineSummary branch) {
+        return "ends at " + branch.time().truncatedTo(ChronoUnit.SECONDS)
+                + (branch.revision() == 0 ? "" : " with revision " + branch.revision())
+                + (branch.hasSnapshot() ? "" : ", without a snapshot");
+    }
+
+    public static String names(List<TimelineSummary> timelines) {
+        return timelines.stream().map(each -> each.id().toString()).collect(Collectors.joining(","));
+    }
+
+    private String relations(TimelineSummary branch) {
+        List<TimelineSummary> lacked = lineage.lackedBy(branch);
+        return branch.ancestry()
+                        .parent()
+                        .map(parent -> "branches from " + parent.timeline() + " after entry " + parent.index())
+                        .orElse("has no known parent")
+                + (branch.isDropped() ? "; was dropped" : "")
+                + (lacked.isEmpty() ? "" : "; lacks writes of " + names(lacked));
+    }
+}
