@@ -4,7 +4,6 @@ import io.muster.cloudconfig.document.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -13,8 +12,6 @@ import java.nio.file.StandardOpenOption;
 
 /// A file that is a mount point, as /etc/hostname and /etc/hosts are in a container. It cannot be renamed or removed.
 final class MountPoint {
-    private static final Path TABLE = Path.of("/proc/self/mountinfo");
-
     private MountPoint() {}
 
     /// A mount point that cannot be changed. This affects no other file, so a plan continues.
@@ -27,22 +24,6 @@ final class MountPoint {
                     null,
                     "is a mount point that cannot be changed (" + cause + "); unmount it, or use another path");
         }
-    }
-
-    static boolean isAt(Path file) throws IOException {
-        if (!Files.exists(TABLE) || !Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            return false;
-        }
-        String escaped = file.toRealPath(LinkOption.NOFOLLOW_LINKS)
-                .toString()
-                .replace("\\", "\\134")
-                .replace(" ", "\\040")
-                .replace("\t", "\\011")
-                .replace("\n", "\\012");
-        return new String(Files.readAllBytes(TABLE), StandardCharsets.UTF_8)
-                .lines()
-                .map(line -> line.split(" ", 6))
-                .anyMatch(fields -> fields.length == 6 && fields[4].equals(escaped));
     }
 
     /// Writes the file in place, which is not atomic.

@@ -1,6 +1,7 @@
 package io.muster.agent.machine;
 
 import io.muster.cloudconfig.document.Bytes;
+import io.muster.common.os.Mounts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -130,7 +131,7 @@ public class Root {
             });
         } catch (FileSystemException e) {
             // Where other users can change the path, it may lead elsewhere by now.
-            if (!MountPoint.isAt(file) || isWritableByOthers(file)) {
+            if (!Mounts.isMountPoint(file) || isWritableByOthers(file)) {
                 throw e;
             }
             MountPoint.overwrite(file, displayPath(file), content, mode, owner);
@@ -164,7 +165,9 @@ public class Root {
         try (DirectoryHandle place = place(above(file))) {
             return Files.deleteIfExists(place.entry(file));
         } catch (FileSystemException e) {
-            throw MountPoint.isAt(file) ? new MountPoint.Unchangeable(displayPath(file), DirectoryHandle.reason(e)) : e;
+            throw Mounts.isMountPoint(file)
+                    ? new MountPoint.Unchangeable(displayPath(file), DirectoryHandle.reason(e))
+                    : e;
         }
     }
 

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -24,62 +25,82 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// Objects as files that only their owner can read. Several machines may share the directory.
-record DirectoryStore(Path root, DiskReserve reserve) implements ObjectStore {
+/// Objects as files. Several machines may share the directory.
+record DirectoryStore(Path root, DiskReserve reserve, DirectoryMark mark) implements ObjectStore {
     private static final String DRAFT = ".upload-";
     private static final Duration ABANDONED_AFTER = Duration.ofMinutes(10);
     // A large fsync would delay those of a WAL on the same disk.
     private static final int FORCE_BYTES = 4 << 20;
 
+    DirectoryStore(Path root, DiskReserve reserve) {
+        this(root, reserve, new DirectoryMark(root, reserve.markRecord(), ExpectedMounts.OF_MACHINE));
+    }
+
     @Override
     public void put(String name, SnapshotContent content) throws IOException {
-        Path file = root.resolve(name).toAbsolutePath();
-        Path folder = file.resolveSibling("");
-        create(folder);
-        reserve.check(folder);
-        Path draft = Files.createTempFile(root.resolve(Path.of(name).getName(0)), DRAFT, "");
-        try {
-            try (OutputStream out = new BufferedOutputStream(new Draft(draft, reserve), 1 << 16)) {
-                content.writeTo(out);
+        access(() -> {
+            SharedAccess shared = SharedAccess.of(root);
+            if (!mark.check()) {
+                create(root.toAbsolutePath(), shared);
+                mark.create();
             }
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(draft);
-        }
-        DurableFile.forceDirectory(folder);
+            Path file = root.resolve(name).toAbsolutePath();
+            Path folder = file.resolveSibling("");
+            Path top = name.contains("/") ? root.resolve(Path.of(name).getName(0)) : root;
+            create(folder, shared);
+            if (name.contains("/")) {
+                // They may be older than the directory's permissions.
+                shared.applyToFolder(top);
+                shared.applyToFolder(folder);
+            }
+            reserve.check(folder);
+            Path draft = Files.createTempFile(top, DRAFT, "");
+            try {
+                shared.applyToFile(draft);
+                try (OutputStream out = new BufferedOutputStream(new Draft(draft, reserve), 1 << 16)) {
+                    content.writeTo(out);
+                }
+                Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(draft);
+            }
+            DurableFile.forceDirectory(folder);
+        });
     }
 
     @Override
     public void get(String name, Reader reader) throws IOException {
-        try (InputStream in = Files.newInputStream(root.resolve(name))) {
-            reader.read(in);
-        }
+        access(() -> {
+            try (InputStream in = Files.newInputStream(root.resolve(name))) {
+                reader.read(in);
+            }
+        });
     }
 
     @Override
     public void list(String folder, String after, String before, Visitor visitor) throws IOException {
-        forEach(root.resolve(folder), file -> {
+        access(() -> forEach(root.resolve(folder), file -> {
             String name = file.getFileName().toString();
             if (name.compareTo(after) > 0 && name.compareTo(before) < 0) {
                 visitor.visit(name, Files.size(file));
             }
-        });
+        }));
     }
 
     @Override
     public List<String> folders() throws IOException {
         List<String> names = new ArrayList<>();
-        forEach(root, file -> {
+        access(() -> forEach(root, file -> {
             if (Files.isDirectory(file)) {
                 names.add(file.getFileName().toString());
             }
-        });
+        }));
         return names;
     }
 
     @Override
     public void delete(String name) throws IOException {
-        Files.deleteIfExists(root.resolve(name));
+        access(() -> Files.deleteIfExists(root.resolve(name)));
     }
 
     @Override
@@ -96,6 +117,26 @@ record DirectoryStore(Path root, DiskReserve reserve) implements ObjectStore {
 
     @Override
     public void close() {}
+
+    private interface Access {
+        void run() throws IOException;
+    }
+
+    // The mark is checked afterwards, so that no result comes from below an unmounted file system.
+    private void access(Access access) throws IOException {
+        try {
+            try {
+                access.run();
+            } finally {
+                var _ = mark.check();
+            }
+        } catch (AccessDeniedException e) {
+            throw new IOException(
+                    Reason.of(e) + "; users with different IDs need a common group that may write to " + root
+                            + " and its folders, and read its files",
+                    e);
+        }
+    }
 
     private interface FileAction {
         void run(Path file) throws IOException;
@@ -118,12 +159,13 @@ record DirectoryStore(Path root, DiskReserve reserve) implements ObjectStore {
         }
     }
 
-    private static void create(Path directory) throws IOException {
+    private static void create(Path directory, SharedAccess shared) throws IOException {
         Path parent = directory.getParent();
         if (parent != null && !Files.isDirectory(directory)) {
-            create(parent);
+            create(parent, shared);
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            shared.applyToFolder(directory);
             DurableFile.forceDirectory(parent);
         }
     }

@@ -134,7 +134,9 @@ class ObjectStoreTest {
             assertTrue(Reason.of(failure).contains("no space left"), Reason.of(failure));
         }
         try (Stream<Path> files = Files.walk(directory.resolve("full"))) {
-            assertEquals(List.of(), files.filter(Files::isRegularFile).toList());
+            assertEquals(
+                    List.of(directory.resolve("full").resolve(DirectoryMark.NAME)),
+                    files.filter(Files::isRegularFile).toList());
         }
     }
 
