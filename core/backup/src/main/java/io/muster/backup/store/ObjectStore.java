@@ -1,12 +1,15 @@
 package io.muster.backup.store;
 
 import io.muster.common.etcd.BackupUrl;
+import io.muster.http.client.ProxyRules;
 import io.muster.storage.SnapshotContent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// The objects at a backup URL. Names are relative to it, with `/` after a folder. May be used from any thread.
 public interface ObjectStore extends AutoCloseable {
@@ -21,11 +24,20 @@ public interface ObjectStore extends AutoCloseable {
         void visit(String name, long size) throws IOException;
     }
 
-    /// Opens a store without accessing it.
+    /// Opens a store without accessing it. A failure is reported at once.
     static ObjectStore open(BackupUrl url, DiskReserve reserve) throws IOException {
+        return open(url, reserve, new ReadRetries(Duration.ZERO, _ -> {}));
+    }
+
+    /// Opens a store for a long read, which outlasts a minute without the server.
+    static ObjectStore openForRestore(BackupUrl url, Consumer<String> warnings) throws IOException {
+        return open(url, DiskReserve.NONE, new ReadRetries(Duration.ofMinutes(1), warnings));
+    }
+
+    private static ObjectStore open(BackupUrl url, DiskReserve reserve, ReadRetries retries) throws IOException {
         return switch (url) {
             case BackupUrl.Directory(String path) -> new DirectoryStore(Path.of(path), reserve);
-            case BackupUrl.S3 bucket -> S3Store.open(bucket);
+            case BackupUrl.S3 bucket -> S3Store.open(bucket, ProxyRules.of(System.getenv()), retries);
         };
     }
 

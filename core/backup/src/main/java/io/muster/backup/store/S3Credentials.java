@@ -1,7 +1,9 @@
 package io.muster.backup.store;
 
+import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
@@ -11,18 +13,22 @@ import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvide
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.SystemPropertyCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.profiles.ProfileFileLocation;
+import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /// The usual sources of AWS credentials. They are read again after a refusal, so a corrected file needs no restart.
 final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
     private final boolean ofAws;
     private final AtomicReference<AwsCredentialsProviderChain> chain = new AtomicReference<>();
+    private final AtomicReference<@Nullable SdkException> stsFailure = new AtomicReference<>();
 
     /// @param ofAws false for another provider's server, which must not get the credentials of an EC2 instance
     S3Credentials(boolean ofAws) {
         this.ofAws = ofAws;
+        S3Connections.useForCredentials();
         chain.set(sources());
     }
 
@@ -31,12 +37,15 @@ final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
         try {
             return Objects.requireNonNull(chain.get()).resolveCredentials();
         } catch (SdkException e) {
+            SdkException refusal = stsFailure.getAndSet(null);
             reload();
             // The library's message may quote the output of a credential process.
             throw SdkClientException.create(
-                    "no S3 credentials were found or accepted (tried AWS_ACCESS_KEY_ID with AWS_SECRET_ACCESS_KEY, AWS_WEB_IDENTITY_TOKEN_FILE, the profile in "
-                            + ProfileFileLocation.credentialsFilePath() + ", and the role of the "
-                            + (ofAws ? "container or instance)" : "container)"));
+                    refusal != null
+                            ? "STS gave no credentials for the role: " + S3Store.describe(refusal)
+                            : "no S3 credentials were found or accepted (tried AWS_ACCESS_KEY_ID with AWS_SECRET_ACCESS_KEY, AWS_WEB_IDENTITY_TOKEN_FILE, the profile in "
+                                    + ProfileFileLocation.credentialsFilePath() + ", and the role of the "
+                                    + (ofAws ? "container or instance)" : "container)"));
         }
     }
 
@@ -54,9 +63,37 @@ final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
                 .credentialsProviders(
                         SystemPropertyCredentialsProvider.create(),
                         EnvironmentVariableCredentialsProvider.create(),
-                        WebIdentityTokenFileCredentialsProvider.create(),
-                        ProfileCredentialsProvider.create(),
+                        new RoleSource(WebIdentityTokenFileCredentialsProvider.create()),
+                        new RoleSource(ProfileCredentialsProvider.create()),
                         ContainerCredentialsProvider.create());
         return (ofAws ? sources.addCredentialsProvider(InstanceProfileCredentialsProvider.create()) : sources).build();
+    }
+
+    /// A source that may ask STS. The chain would discard the reason of a refusal.
+    private final class RoleSource implements AwsCredentialsProvider, AutoCloseable {
+        private final AwsCredentialsProvider source;
+
+        RoleSource(AwsCredentialsProvider source) {
+            this.source = source;
+        }
+
+        @Override
+        public AwsCredentials resolveCredentials() {
+            try {
+                return source.resolveCredentials();
+            } catch (SdkException e) {
+                if (e instanceof AwsServiceException || e.getCause() instanceof IOException) {
+                    stsFailure.set(e);
+                }
+                throw e;
+            }
+        }
+
+        @Override
+        public void close() {
+            if (source instanceof SdkAutoCloseable open) {
+                open.close();
+            }
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.muster.common.os.Reason;
 import io.muster.common.tls.Pem;
 import io.muster.common.tls.SystemAuthorities;
 import io.muster.common.tls.UnusableTls;
+import io.muster.http.client.ProxyRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +21,6 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
-import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileFileLocation;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
@@ -30,10 +29,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /// How to reach a bucket. Each setting comes from the URL, or else from a variable, or else from the AWS profile.
-record S3Settings(Optional<URI> endpoint, Optional<String> region, boolean pathStyle, Optional<Path> caBundle) {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
-
+record S3Settings(Optional<URI> endpoint, Optional<String> region, boolean pathStyle) {
     static S3Settings of(BackupUrl.S3 url) throws IOException {
         Map<String, String> env = System.getenv();
         Map<String, String> profile = profile();
@@ -56,8 +52,7 @@ record S3Settings(Optional<URI> endpoint, Optional<String> region, boolean pathS
                         profile.get("region")),
                 first(url.options().get("path-style"))
                         .map(Boolean::parseBoolean)
-                        .orElse(endpoint.isPresent()),
-                first(env.get("AWS_CA_BUNDLE"), profile.get("ca_bundle")).map(Path::of));
+                        .orElse(endpoint.isPresent()));
     }
 
     boolean isAws() {
@@ -65,13 +60,9 @@ record S3Settings(Optional<URI> endpoint, Optional<String> region, boolean pathS
                 .orElse(true);
     }
 
-    S3Client connect(S3Credentials credentials) throws IOException {
-        TrustManager[] trust = trustManagers();
+    S3Client connect(S3Credentials credentials, ProxyRules proxies) throws IOException {
         S3ClientBuilder builder = S3Client.builder()
-                .httpClientBuilder(Apache5HttpClient.builder()
-                        .connectionTimeout(CONNECT_TIMEOUT)
-                        .socketTimeout(READ_TIMEOUT)
-                        .tlsTrustManagersProvider(() -> trust))
+                .httpClientBuilder(S3Connections.builder(trustManagers(), proxies))
                 .credentialsProvider(credentials)
                 .region(region.map(Region::of).orElse(Region.US_EAST_1))
                 .crossRegionAccessEnabled(endpoint.isEmpty())
@@ -84,7 +75,10 @@ record S3Settings(Optional<URI> endpoint, Optional<String> region, boolean pathS
         return builder.build();
     }
 
-    private TrustManager[] trustManagers() throws IOException {
+    static TrustManager[] trustManagers() throws IOException {
+        Optional<Path> caBundle = first(
+                        System.getenv("AWS_CA_BUNDLE"), profile().get("ca_bundle"))
+                .map(Path::of);
         try {
             KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
             trusted.load(null, null);

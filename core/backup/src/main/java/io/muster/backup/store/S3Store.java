@@ -2,6 +2,7 @@ package io.muster.backup.store;
 
 import io.muster.common.etcd.BackupUrl;
 import io.muster.common.os.Reason;
+import io.muster.http.client.ProxyRules;
 import io.muster.storage.SnapshotContent;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -18,21 +19,23 @@ import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /// Objects below a prefix of an S3 bucket.
-record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url) implements ObjectStore {
+record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url, ReadRetries retries) implements ObjectStore {
     static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
 
     // S3 only tells when an upload began.
     private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
 
-    static ObjectStore open(BackupUrl.S3 url) throws IOException {
+    static ObjectStore open(BackupUrl.S3 url, ProxyRules proxies, ReadRetries retries) throws IOException {
         S3Settings settings = S3Settings.of(url);
         S3Credentials credentials = new S3Credentials(settings.isAws());
-        return new S3Store(settings.connect(credentials), credentials, url);
+        return new S3Store(settings.connect(credentials, proxies), credentials, url, retries);
     }
 
     @Override
@@ -48,18 +51,17 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url) impleme
     @Override
     public void get(String name, Reader reader) throws IOException {
         call("read", () -> {
-            try (var in = s3.getObject(request -> request.bucket(url.bucket())
-                    .key(url.prefix() + name)
-                    .overrideConfiguration(limits -> limits.apiCallAttemptTimeout(RESPONSE_TIMEOUT)))) {
+            try (S3Download in = new S3Download(s3, url.bucket(), url.prefix() + name, retries)) {
                 try {
                     reader.read(in);
-                } catch (IOException | RuntimeException e) {
-                    // Closing would download the rest.
-                    in.abort();
-                    throw e;
+                } finally {
+                    in.requireUnbroken();
                 }
-            } catch (NoSuchKeyException e) {
-                throw new NoSuchFileException(url + name);
+            } catch (AwsServiceException e) {
+                if (meansMissing(e, name)) {
+                    throw new NoSuchFileException(url + name);
+                }
+                throw e;
             }
         });
     }
@@ -68,30 +70,36 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url) impleme
     public void list(String folder, String after, String before, Visitor visitor) throws IOException {
         String prefix = url.prefix() + folder;
         call("list", () -> {
-            for (S3Object object : s3.listObjectsV2Paginator(request ->
-                            request.bucket(url.bucket()).prefix(prefix).startAfter(prefix + after))
-                    .contents()) {
-                String name = object.key().substring(prefix.length());
-                if (name.compareTo(before) >= 0) {
-                    return;
+            var request = listing(prefix).startAfter(prefix + after);
+            ListObjectsV2Response page;
+            do {
+                page = page(request);
+                for (S3Object object : page.contents()) {
+                    String name = object.key().substring(prefix.length());
+                    if (name.compareTo(before) >= 0) {
+                        return;
+                    }
+                    if (name.compareTo(after) > 0) {
+                        visitor.visit(name, object.size());
+                    }
                 }
-                if (name.compareTo(after) > 0) {
-                    visitor.visit(name, object.size());
-                }
-            }
+            } while (continues(request, page));
         });
     }
 
     @Override
     public List<String> folders() throws IOException {
         List<String> names = new ArrayList<>();
-        call("list", () -> s3.listObjectsV2Paginator(request -> request.bucket(url.bucket())
-                        .prefix(url.prefix())
-                        .delimiter("/")
-                        .overrideConfiguration(limits -> limits.apiCallAttemptTimeout(RESPONSE_TIMEOUT)))
-                .commonPrefixes()
-                .forEach(folder -> names.add(
-                        folder.prefix().substring(url.prefix().length()).replace("/", ""))));
+        call("list", () -> {
+            var request = listing(url.prefix()).delimiter("/");
+            ListObjectsV2Response page;
+            do {
+                page = page(request);
+                page.commonPrefixes()
+                        .forEach(folder -> names.add(
+                                folder.prefix().substring(url.prefix().length()).replace("/", "")));
+            } while (continues(request, page));
+        });
         return names;
     }
 
@@ -100,8 +108,11 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url) impleme
         call("delete", () -> {
             try {
                 s3.deleteObject(request -> request.bucket(url.bucket()).key(url.prefix() + name));
-            } catch (NoSuchKeyException e) {
-                // Unlike AWS, some servers report this.
+            } catch (AwsServiceException e) {
+                // Unlike AWS, some servers report a missing key.
+                if (!meansMissing(e, name)) {
+                    throw e;
+                }
             }
         });
     }
@@ -125,6 +136,43 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url) impleme
     @Override
     public void close() {
         s3.close();
+    }
+
+    // With a policy for one prefix, a server may give 403 for a missing key. Only a listing tells that from a refusal.
+    private boolean meansMissing(AwsServiceException failure, String name) throws IOException {
+        String key = url.prefix() + name;
+        return failure instanceof NoSuchKeyException
+                || (failure.statusCode() == 403
+                        && page(listing(key).maxKeys(1)).contents().stream()
+                                .noneMatch(object -> object.key().equals(key)));
+    }
+
+    private ListObjectsV2Request.Builder listing(String prefix) {
+        return ListObjectsV2Request.builder()
+                .bucket(url.bucket())
+                .prefix(prefix)
+                .overrideConfiguration(limits -> limits.apiCallAttemptTimeout(RESPONSE_TIMEOUT));
+    }
+
+    private ListObjectsV2Response page(ListObjectsV2Request.Builder request) throws IOException {
+        ReadRetries.Attempts attempts = retries.of("the list of objects");
+        while (true) {
+            try {
+                ListObjectsV2Response page = s3.listObjectsV2(request.build());
+                attempts.progressed();
+                return page;
+            } catch (SdkException e) {
+                if (!attempts.repeatAfter(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static boolean continues(ListObjectsV2Request.Builder request, ListObjectsV2Response page) {
+        String token = page.nextContinuationToken();
+        request.continuationToken(token);
+        return token != null && !token.isEmpty();
     }
 
     // SeaweedFS dates only the parts.
@@ -153,20 +201,27 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url) impleme
     }
 
     private String explain(SdkException failure) {
+        int status = failure instanceof AwsServiceException refusal ? refusal.statusCode() : 0;
+        // An expired token is status 400.
+        if (status > 0 && status < 404) {
+            credentials.reload();
+        }
+        return status == 403
+                ? "the credentials are wrong or lack the permission (" + describe(failure) + ")"
+                : describe(failure);
+    }
+
+    /// The reason of a failed request, on one line.
+    static String describe(Exception failure) {
         if (!(failure instanceof AwsServiceException refusal) || refusal.awsErrorDetails() == null) {
             return Reason.of(failure.getCause() instanceof IOException cause ? cause : failure)
                     .replaceFirst(" \\(SDK Attempt.*", "");
         }
         AwsErrorDetails details = refusal.awsErrorDetails();
-        String text = "HTTP " + refusal.statusCode()
+        return "HTTP " + refusal.statusCode()
                 + Stream.of(details.errorCode(), details.errorMessage())
                         .filter(Objects::nonNull)
                         .map(part -> ", " + part.replaceAll("\\p{Cntrl}", " "))
                         .collect(Collectors.joining());
-        // An expired token is status 400.
-        if (refusal.statusCode() < 404) {
-            credentials.reload();
-        }
-        return refusal.statusCode() == 403 ? "the credentials are wrong or lack the permission (" + text + ")" : text;
     }
 }

@@ -52,8 +52,7 @@ public record ProxyRules(@Nullable URI plain, @Nullable URI secure, List<String>
     }
 
     /// The proxy for this host; null for a direct connection.
-    @Nullable
-    URI to(boolean isSecure, String host, int port) {
+    public @Nullable URI to(boolean isSecure, String host, int port) {
         URI proxy = isSecure ? secure : plain;
         return proxy == null || spared.stream().anyMatch(each -> covers(each, host.toLowerCase(Locale.ROOT), port))
                 ? null
