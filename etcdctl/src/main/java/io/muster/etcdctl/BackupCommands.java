@@ -5,7 +5,6 @@ import io.muster.backup.restore.Inventory;
 import io.muster.backup.restore.ObjectCheck;
 import io.muster.backup.restore.Rebuild;
 import io.muster.backup.restore.RestorePoint;
-import io.muster.backup.store.DiskReserve;
 import io.muster.backup.store.ObjectStore;
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
@@ -22,6 +21,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,13 @@ record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
     ExitCode verify() throws CommandFailure, InterruptedException {
         String variable = run.host().variable("TMPDIR");
         Path room = Path.of(variable.isEmpty() ? System.getProperty("java.io.tmpdir") : variable);
+        Duration maxAge = run.line().duration(BackupVerbs.MAX_AGE);
+        if (maxAge.isNegative()) {
+            throw Invocation.usage(
+                    "--max-age cannot be " + run.line().text(BackupVerbs.MAX_AGE) + "; use a duration such as 5m");
+        }
+        // The objects are listed first, so the duration of this command must not count.
+        Instant began = Instant.now();
         return perform((catalog, progress) -> {
             RestorePoint newest = new RestorePoint.Newest();
             Inventory inventory = catalog.select(newest);
@@ -49,6 +57,12 @@ record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
             problems.forEach(problem -> terminal.printError("Error: " + problem));
             Rebuild.Reached reached =
                     new Rebuild(inventory, newest, true, progress::at, this::warn).into(room, (_, _, _) -> {});
+            if (maxAge.isPositive()
+                    && (reached.time().isBefore(began.minus(maxAge))
+                            || reached.time().isAfter(Instant.now().plus(maxAge)))) {
+                throw new IOException("the newest state is from " + reached.time() + ", which is not within --max-age "
+                        + run.line().text(BackupVerbs.MAX_AGE) + " of now; run etcdctl doctor, and compare the clocks");
+            }
             if (!problems.isEmpty()) {
                 throw new CommandFailure(ONLY_PAST_IS_DAMAGED, "The newest state is not affected: rebuilt " + reached);
             }
@@ -113,7 +127,7 @@ record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
 
     private ExitCode perform(Work work) throws CommandFailure, InterruptedException {
         String keyFile = run.line().text(BackupVerbs.KEY_FILE);
-        try (ObjectStore store = ObjectStore.open(url, DiskReserve.NONE)) {
+        try (ObjectStore store = ObjectStore.openForRestore(url, this::warn)) {
             Optional<BackupKey> key =
                     keyFile.isEmpty() ? Optional.empty() : Optional.of(BackupKey.read(Path.of(keyFile)));
             work.on(

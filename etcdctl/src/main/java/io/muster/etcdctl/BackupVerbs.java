@@ -19,6 +19,9 @@ final class BackupVerbs {
             Flag.number("revision", "restore the state at this v3 revision").withDefault("");
     static final Flag TIME = Flag.text("time", "restore the state at this time, such as 2030-01-31T14:05:00Z");
 
+    static final Flag MAX_AGE =
+            Flag.duration("max-age", "0s", "fail if the newest state is older than this; 0 accepts any age");
+
     private BackupVerbs() {}
 
     static V3Command group(Terminal terminal) {
@@ -36,7 +39,7 @@ final class BackupVerbs {
                                 "verify",
                                 "read all objects, and rebuild the newest state in a temporary directory",
                                 "",
-                                source,
+                                List.of(URL, KEY_FILE, TIMELINE, MAX_AGE),
                                 run -> commands(run, terminal).verify())
                         .printingText(),
                 V3Command.leaf(

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,6 +73,19 @@ class StoredBackupTest {
                     describeKeys(restored));
             assertEquals("alice\n", restored.ok("user list"));
         }
+    }
+
+    @Test
+    void verifyFailsOnABackupThatIsTooOld() {
+        assertContains("Verified", ok("plain", "verify", "--max-age=1000000h"));
+
+        CommandLine result = CommandLine.run(
+                Map.of("ETCDCTL_API", "3"),
+                "",
+                List.of("backup", "verify", "--backup-url=" + root.resolve("plain"), "--max-age=5m"));
+        assertEquals(1, result.exitCode());
+        assertContains("is not within --max-age 5m of now", result.err());
+        assertEquals("", result.out());
     }
 
     private static List<String> describeKeys(BothKeyspaces member) {
