@@ -1,8 +1,13 @@
 package io.muster.keyspace.server.start;
 
+import io.muster.common.heartbeat.ClusterHeartbeat;
 import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.bootstrap.TokenReply;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.succession.HeartbeatReading;
+import io.muster.keyspace.server.succession.HeartbeatStore;
+import io.muster.keyspace.server.succession.HeartbeatWrite;
+import io.muster.member.backup.TargetState;
 import io.muster.member.cluster.PeerProbe;
 import io.muster.storage.History;
 import java.time.Duration;
@@ -24,6 +29,12 @@ final class ScriptedStart {
     TokenReply token = new TokenReply.Unavailable("connection refused", false);
     PublicationReply publication = PublicationReply.Read.NONE;
     History history = History.BLANK;
+    HeartbeatReading heartbeat = new HeartbeatReading.Unreadable("connection refused");
+    // If set, the next write of the heartbeat finds this in its place.
+    Optional<ClusterHeartbeat> overtaking = Optional.empty();
+    TargetState backup = new TargetState.Unreadable("connection refused");
+    Function<TargetState.Restorable, BackupReply> staging = BackupReply.Staged::new;
+    BackupReply recording = new BackupReply.Done();
     int replicas = 3;
     Function<Boolean, PodReply> claim = _ -> new PodReply.Unavailable("connection refused");
 
@@ -52,6 +63,23 @@ final class ScriptedStart {
                 return step;
             }
         }
+    }
+
+    static HeartbeatReading present(ClusterHeartbeat heartbeat) {
+        return new HeartbeatReading.Present(heartbeat, new HeartbeatStore.Content("", ""));
+    }
+
+    /// Lets time pass in which the server does nothing.
+    void standStill(Duration time) {
+        nanos += time.toNanos();
+    }
+
+    Duration elapsed() {
+        return Duration.ofNanos(nanos);
+    }
+
+    void becomeProxy() {
+        seen = seen.asProxy();
     }
 
     AgreementState agreement() {
@@ -115,9 +143,28 @@ final class ScriptedStart {
                         Optional.empty(), false, data.registrations(), Optional.of(state), false, List.of(), 0);
                 yield request;
             }
-            case StartEffect.Withdraw _, StartEffect.MarkRemoved _, StartEffect.SetDataAside _ -> request;
+            case StartQuery.ReadBackup _ -> backup;
+            case StartQuery.ReadHeartbeat _ -> heartbeat;
+            case StartEffect.ReplaceHeartbeat replace -> replace(replace.next());
+            case StartEffect.StageRestore stage ->
+                new Staging(stage.successor().history(), staging.apply(stage.state()));
+            case StartEffect.DiscardRestore _ -> Staging.DISCARDED;
+            case StartEffect.RecordSupersession _ -> recording;
+            case StartEffect.InstallRestore _,
+                    StartEffect.Withdraw _,
+                    StartEffect.MarkRemoved _,
+                    StartEffect.SetDataAside _ -> request;
             default -> throw new AssertionError("unexpected " + request);
         };
+    }
+
+    private HeartbeatWrite replace(ClusterHeartbeat next) {
+        boolean overtaken = overtaking.isPresent();
+        heartbeat = present(overtaking.orElse(next));
+        overtaking = Optional.empty();
+        return overtaken
+                ? new HeartbeatWrite.Overtaken()
+                : new HeartbeatWrite.Written((HeartbeatReading.Present) heartbeat);
     }
 
     private AgreementReply reply(String url) {
