@@ -35,6 +35,12 @@
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
     </dependency>
+    <!-- for the simulator; the program loads it from lib/backup -->
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>backup</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.muster</groupId>
       <artifactId>common</artifactId>

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// Members that return with their disks at other addresses, and the check that the log follows them.
 final class AddressChanges {
@@ -34,6 +35,21 @@ final class AddressChanges {
             case MOVE -> move(move);
             default -> startOldDisk(move);
         }
+    }
+
+    /// Whether the log and all running members know a member at this URL.
+    boolean isListedAt(SimulatedMember member, String url) {
+        SimulatedHistory history = member.history();
+        return Stream.concat(
+                                history.log().image().members().member(member.id()).stream(),
+                                world.members().stream()
+                                        .filter(other -> other.isRunning()
+                                                && !history.isRemoved(other.id())
+                                                && other.history().origin().equals(history.origin()))
+                                        .flatMap(other -> other.member().members().stream()))
+                        .allMatch(listed ->
+                                listed.id() != member.id() || listed.peerUrls().equals(List.of(url)))
+                && !(member.isRunning() && member.member().addresses().moved());
     }
 
     boolean hasMoved(SimulatedMember member) {

@@ -153,6 +153,10 @@ final class Clients {
         clocksWereWrong = true;
     }
 
+    boolean trustsClocks() {
+        return !clocksWereWrong;
+    }
+
     /// Compares the answers that have come, and what the members agreed on.
     void check() {
         for (SimulatedHistory history : world.histories().all()) {

@@ -103,6 +103,27 @@ final class CommittedLog {
         return copy;
     }
 
+    /// An independent copy, for another world.
+    CommittedLog copy(Consumer<String> hearer) {
+        CommittedLog copy = new CommittedLog(origin, hearer);
+        written.forEach((place, each) ->
+                copy.written.put(place, new Written(each.previousTerm(), each.entry(), new TreeSet<>(each.holders()))));
+        committed.forEach(each -> {
+            var _ = copy.applied(copy.last() + 1, each.term(), each.byTerm());
+        });
+        copy.ofParent.putAll(ofParent);
+        copy.highestIndex = highestIndex;
+        return copy;
+    }
+
+    /// The bytes of a committed entry.
+    byte[] payloadAt(long index) {
+        return Objects.requireNonNull(
+                        written.get(new Place(index, committedAt(index).term())))
+                .entry()
+                .payload();
+    }
+
     boolean hasEntries() {
         return !written.isEmpty();
     }
@@ -159,9 +180,7 @@ final class CommittedLog {
     long bytesAfter(long after) {
         long bytes = 0;
         for (long index = Math.max(after, origin.index()) + 1; index <= last(); index++) {
-            Written entry = Objects.requireNonNull(
-                    written.get(new Place(index, committedAt(index).term())));
-            bytes += entry.entry().payload().length;
+            bytes += payloadAt(index).length;
         }
         return bytes;
     }

@@ -17,13 +17,16 @@ import io.muster.mvcc.check.RandomRequests;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// The v3 store that follows from a committed log, without crashes or snapshots. The clients' checks verify its events.
 final class CommittedV3 {
     private final NavigableMap<Long, MvccState> states = new TreeMap<>();
+    private final Set<Long> clientChanges = new HashSet<>();
     private final MvccStore store;
     private EventLog events;
 
@@ -58,10 +61,25 @@ final class CommittedV3 {
             store.continueAt(entry.leastRevision());
             events = new EventLog(entry.leastRevision(), events.allKeysAt(events.last()));
         }
+        long before = events.last();
         store.apply(entry.index(), entry.time(), entry.commands())
                 .revisions()
                 .forEach(revision -> events.add(revision.events()));
         states.put(entry.index(), store.state());
+        if (events.last() > before
+                && entry.commands().stream()
+                        .anyMatch(each -> each.hasPut() || each.hasDeleteRange() || each.hasTxn())) {
+            clientChanges.add(entry.index());
+        }
+    }
+
+    /// Whether an entry has a client's request for keys, and has caused a revision.
+    boolean changesKeysForClient(long index) {
+        return clientChanges.contains(index);
+    }
+
+    MvccState stateAt(long index) {
+        return Objects.requireNonNull(states.floorEntry(index)).getValue();
     }
 
     /// The events since the last jump of the revision.
@@ -71,8 +89,7 @@ final class CommittedV3 {
 
     /// Compares a member's state with the one after the same entry.
     void mustHaveHad(long member, MvccState state) {
-        MvccState expected =
-                Objects.requireNonNull(states.floorEntry(state.appliedIndex())).getValue();
+        MvccState expected = stateAt(state.appliedIndex());
         if (!numbers(state).equals(numbers(expected))) {
             throw new Violation("the v3 store of member " + member + " has " + numbers(state) + " after entry "
                     + state.appliedIndex() + " instead of " + numbers(expected));

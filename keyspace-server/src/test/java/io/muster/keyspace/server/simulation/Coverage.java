@@ -3,9 +3,11 @@ package io.muster.keyspace.server.simulation;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// How often the faults and checks of schedules with machines have applied, and how often they were excluded.
+/// How often the faults and checks of schedules with machines or backups have applied, and how often they were
+// excluded.
 final class Coverage {
     enum Item {
         BOOTSTRAP("bootstraps"),
@@ -30,7 +32,21 @@ final class Coverage {
         SKIPPED_FAULT("faults skipped as beyond the guarantees"),
         TOKEN_LOST_EARLY("excused: token lost during bootstrap"),
         NO_KNOWN_ADDRESS("excused: no known address left"),
-        FORGOTTEN_CLUSTER("excused: bootstrap from a backup of an incomplete token");
+        FORGOTTEN_CLUSTER("excused: bootstrap from a backup of an incomplete token"),
+        // The items for backups begin here.
+        COMPLETE_DEFAULT("default restores complete"),
+        REFUSED_DEFAULT("refused"),
+        UNBROKEN_BACKUP("not allowed to refuse"),
+        BACKUP_LAG("lags measured"),
+        REPORTED_LACK("clusters that report lacking writes"),
+        NO_LACK("that must not"),
+        TOTAL_LOSS("total losses"),
+        OPERATOR_RESTORE("restores"),
+        EMPTY_START("empty starts"),
+        OLD_IMAGES("starts from old images"),
+        DROPPED_TIMELINE("timelines dropped"),
+        EXPIRED_TIMELINE("timelines expired"),
+        EXPIRED_OBJECT("objects expired");
 
         private final String text;
 
@@ -55,8 +71,14 @@ final class Coverage {
 
     @Override
     public String toString() {
+        return line("machines: ", item -> item.compareTo(Item.COMPLETE_DEFAULT) < 0) + "\n"
+                + line("backups: ", item -> item.compareTo(Item.COMPLETE_DEFAULT) >= 0);
+    }
+
+    private String line(String title, Predicate<Item> wanted) {
         return Arrays.stream(Item.values())
+                .filter(wanted)
                 .map(item -> "%,d %s".formatted(of(item), item.text))
-                .collect(Collectors.joining(", ", "machines: ", ""));
+                .collect(Collectors.joining(", ", title, ""));
     }
 }

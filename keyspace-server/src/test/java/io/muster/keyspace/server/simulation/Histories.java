@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 
 /// The histories of a world. A new one begins only where the operator has made that unavoidable.
 final class Histories {
@@ -15,6 +16,15 @@ final class Histories {
 
     Histories(World world) {
         this.world = world;
+    }
+
+    /// Takes copies of another world's histories, and returns the copy of each.
+    UnaryOperator<SimulatedHistory> copyFrom(Histories other) {
+        UnaryOperator<SimulatedHistory> copyOf = original -> all.get(other.all.indexOf(original));
+        other.all.forEach(original -> all.add(original.copy(world)));
+        other.open.forEach((origin, original) -> open.put(origin, copyOf.apply(original)));
+        other.parents.forEach((forced, parent) -> parents.put(copyOf.apply(forced), copyOf.apply(parent)));
+        return copyOf;
     }
 
     /// Oldest first.

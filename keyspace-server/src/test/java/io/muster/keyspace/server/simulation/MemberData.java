@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -64,12 +65,17 @@ final class MemberData {
 
     /// An image of an undamaged disk, as it is now.
     MemberData(MemberData original) {
-        this.world = original.world;
+        this(original, original, UnaryOperator.identity());
+    }
+
+    /// The same, in place of a disk of another world.
+    MemberData(MemberData original, MemberData replaced, UnaryOperator<SimulatedHistory> histories) {
+        this.world = replaced.world;
         this.id = original.id;
         this.empty = original.empty;
-        this.log = original.log;
-        this.forcing = original.forcing;
-        this.record = original.record.copy();
+        this.log = replaced.log;
+        this.forcing = replaced.forcing;
+        this.record = original.record.copy(world, histories);
         this.files = original.files.copy(true);
         this.disk = original.disk.copy(observer());
         this.v3 = original.v3.copy();

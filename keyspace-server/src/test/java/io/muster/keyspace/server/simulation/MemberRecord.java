@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// What a member has written, promised and voted for on one disk, over all its processes. It is compared with the
@@ -51,15 +52,18 @@ final class MemberRecord {
     }
 
     /// The record of a copy of the disk.
-    MemberRecord copy() {
-        MemberRecord copy = new MemberRecord(world, id, origin);
+    ///
+    /// @param histories gives the histories of that world for those of its own
+    MemberRecord copy(World place, UnaryOperator<SimulatedHistory> histories) {
+        MemberRecord copy = new MemberRecord(place, id, origin);
         copy.votes.putAll(votes);
         copy.terms.putAll(terms);
         copy.entries.putAll(entries);
         copy.vote = vote;
         copy.committed = committed;
         copy.acknowledged = acknowledged;
-        copy.joined = joined;
+        copy.joined = joined == null ? null : histories.apply(joined);
+        copy.guessed = guessed;
         return copy;
     }
 

@@ -1,6 +1,10 @@
 package io.muster.keyspace.server.simulation;
 
 import io.muster.consensus.EngineSizes;
+import io.muster.member.health.CheckSettings;
+import io.muster.member.replica.RaftSettings;
+import io.muster.member.replica.ReconfigCheck;
+import java.time.Duration;
 
 /// The sizes of the members' logs and snapshots.
 record MemberSizes(int snapshotCount, EngineSizes engine) {
@@ -10,5 +14,16 @@ record MemberSizes(int snapshotCount, EngineSizes engine) {
     /// A leader then has thousands of entries in memory. The sizes do not follow the heap, so runs are reproducible.
     static MemberSizes ofProduction(int snapshotCount) {
         return new MemberSizes(snapshotCount, new EngineSizes(64 << 20, 64 << 20, 1 << 20));
+    }
+
+    RaftSettings raftSettings(int maxVersion) {
+        return new RaftSettings(
+                Duration.ofMillis(100),
+                SimulatedMember.ELECTION_TIMEOUT,
+                snapshotCount,
+                SimulatedMember.WATCH_HISTORY,
+                ReconfigCheck.DEFAULT,
+                maxVersion,
+                CheckSettings.DEFAULT);
     }
 }

@@ -30,6 +30,13 @@ final class Operator {
         this.nextMember = world.founders().size() + 1L;
     }
 
+    /// The operator of another site, with the same snapshot files.
+    Operator at(World site) {
+        Operator other = new Operator(site);
+        other.files.putAll(files);
+        return other;
+    }
+
     /// Performs a move whose first number is this member, if that is possible now.
     void perform(Move move, SimulatedMember member) {
         boolean possible =

@@ -35,7 +35,8 @@ final class Recovery {
         this.operator = operator;
     }
 
-    void run() {
+    /// Returns the history that remains.
+    SimulatedHistory run() {
         world.tell("all faults end");
         world.network().heal();
         for (SimulatedMember member : List.copyOf(world.members())) {
@@ -48,6 +49,7 @@ final class Recovery {
         SimulatedHistory first = world.histories().all().getFirst();
         SimulatedHistory kept = world.histories().all().size() == 1 && first.keepsQuorum() ? first : repair();
         converge(kept);
+        return kept;
     }
 
     /// For a cluster that has healed itself. Only its voters are left.
@@ -72,7 +74,7 @@ final class Recovery {
                 finishV3(kept);
             } finally {
                 // A wrong response explains more than the lack of progress that follows from it.
-                world.v3().check();
+                world.v3().check(world.histories());
             }
         }
     }

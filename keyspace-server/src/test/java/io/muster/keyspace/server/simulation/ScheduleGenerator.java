@@ -44,6 +44,8 @@ final class ScheduleGenerator {
 
     // These often end the history, and with it what the other faults test. So only some schedules have them.
     private static final List<Kind> MISTAKES = List.of(Kind.WIPE, Kind.RESTORE, Kind.FORCE_NEW_CLUSTER);
+    private static final List<Kind> DISASTER_FAULTS =
+            List.of(Kind.KILL, Kind.POWER, Kind.BLACKOUT, Kind.STOP, Kind.PAUSE, Kind.CLOCK, Kind.CLOCK, Kind.CUT);
     private static final int FILES = 2;
 
     private static final Set<Kind> REQUESTS =
@@ -86,6 +88,45 @@ final class ScheduleGenerator {
         ScheduleGenerator generator = new ScheduleGenerator(seed, members != 0 ? members : seed % 3 == 0 ? 5 : 3);
         generator.heal();
         return new Schedule(seed, generator.members, generator.moves);
+    }
+
+    /// A schedule whose members back up. Two of three have disasters, and the others have all usual faults.
+    ///
+    /// @param members as for [#generate]
+    static Schedule withBackups(long seed, int members) {
+        ScheduleGenerator generator =
+                new ScheduleGenerator(seed, members == 0 ? SIZES[Math.floorMod(seed, SIZES.length)] : members);
+        if (seed % 3 == 0) {
+            generator.fill();
+            generator.moves.addAll(BackupMoves.outages(generator.random, generator.members, MILLIS_MAX));
+        } else {
+            generator.disasters();
+        }
+        return new Schedule(seed, generator.members, generator.moves);
+    }
+
+    // Images are taken of the initial members' sound disks, and v3 watchers stay at the first site.
+    private void disasters() {
+        int millis = 10_000 + random.nextInt(MILLIS_MAX);
+        // With few writes, some forks have none.
+        for (long i = logUniform(5, 150); i > 0; i--) {
+            moves.add(operation(500 + random.nextInt(millis)));
+        }
+        for (int i = random.nextInt(4); i > 0; i--) {
+            fault(DISASTER_FAULTS.get(random.nextInt(DISASTER_FAULTS.size())), moment(millis));
+        }
+        if (random.nextInt(4) == 0) {
+            for (int file = 0; file < FILES; file++) {
+                moves.add(Move.of(2_000L + random.nextInt(millis / 3), Kind.SAVE, member(), file));
+            }
+            mistake(MISTAKES.get(random.nextInt(MISTAKES.size())), moment(millis));
+        }
+        if (random.nextInt(3) == 0) {
+            useV3(millis);
+            moves.removeIf(move -> move.kind() == Kind.WATCH);
+        }
+        moves.addAll(BackupMoves.outages(random, members, millis));
+        moves.addAll(BackupMoves.disasters(random, members, millis));
     }
 
     // A check lets the cluster recover before the next fault, so half of the schedules have none until the end.

@@ -39,6 +39,22 @@ final class SimulatedHistory {
         this.committedVoters = voters;
     }
 
+    /// An independent copy, for another world.
+    SimulatedHistory copy(World other) {
+        SimulatedHistory copy = new SimulatedHistory(other, number, origin, log.copy(other::found));
+        copy.leaders.putAll(leaders);
+        copy.votes.putAll(votes);
+        copy.missing.putAll(missing);
+        copy.mostCurrent.putAll(mostCurrent);
+        copy.committedMembers.addAll(committedMembers);
+        copy.voters = voters;
+        copy.committedVoters = committedVoters;
+        copy.previousVoters = previousVoters;
+        copy.groupIndex = groupIndex;
+        copy.mayLackQuorum = mayLackQuorum;
+        return copy;
+    }
+
     Origin origin() {
         return origin;
     }
@@ -186,6 +202,6 @@ final class SimulatedHistory {
 
     @Override
     public String toString() {
-        return "history " + number;
+        return "history " + number + (world.site() == 0 ? "" : " at site " + world.site());
     }
 }

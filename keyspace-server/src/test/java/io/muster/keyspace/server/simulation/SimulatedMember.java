@@ -8,14 +8,12 @@ import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.Member;
 import io.muster.member.MemberProbe;
+import io.muster.member.backup.BackupService;
 import io.muster.member.cluster.Membership;
-import io.muster.member.health.CheckSettings;
 import io.muster.member.peer.PeerPort;
 import io.muster.member.repair.RepairNeed;
 import io.muster.member.replica.Machine;
 import io.muster.member.replica.MemberSettings;
-import io.muster.member.replica.RaftSettings;
-import io.muster.member.replica.ReconfigCheck;
 import io.muster.storage.DamagedData;
 import io.muster.storage.DataSettings;
 import io.muster.storage.MemberIdentity;
@@ -26,9 +24,9 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A machine of a simulated world with the member that runs on it, or does not at the moment.
@@ -37,7 +35,6 @@ final class SimulatedMember {
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     private static final long CLUSTER = 0xC1;
-    private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 
     private final World world;
     private final RandomGenerator random;
@@ -63,7 +60,12 @@ final class SimulatedMember {
     private long highestIndexAtStart;
 
     /// @param member the program
-    private record Running(Member member, LogProbe log) {}
+    private record Running(Member member, LogProbe log, Optional<BackupService.Running> backup) {
+        void close() {
+            backup.ifPresent(BackupService.Running::close);
+            member.close();
+        }
+    }
 
     /// A member's disk at one instant.
     record Image(SimulatedMember owner, MemberData data) {}
@@ -95,22 +97,7 @@ final class SimulatedMember {
 
     /// Whether it is known at the present address of its machine, by the log and by all running members.
     boolean isAtListedUrl() {
-        if (host == null) {
-            return true;
-        }
-        List<String> urls = List.of(host.peerUrl());
-        return Stream.concat(
-                                history().log().image().members().member(id()).stream(),
-                                world.members().stream()
-                                        .filter(other -> other.isRunning()
-                                                && !history().isRemoved(other.id())
-                                                && other.history()
-                                                        .origin()
-                                                        .equals(history().origin()))
-                                        .flatMap(other -> other.member().members().stream()))
-                        .allMatch(listed ->
-                                listed.id() != id() || listed.peerUrls().equals(urls))
-                && !(isRunning() && member().addresses().moved());
+        return host == null || world.addresses().isListedAt(this, host.peerUrl());
     }
 
     Image image() {
@@ -160,6 +147,10 @@ final class SimulatedMember {
             throw new IllegalStateException("member " + id() + " does not run");
         }
         return running.member();
+    }
+
+    Optional<BackupService.Running> backup() {
+        return running == null ? Optional.empty() : running.backup();
     }
 
     SimulatedProcess process() {
@@ -239,7 +230,7 @@ final class SimulatedMember {
             Member member = Member.startRepairable(settings(forced), machine, new CompositeMeterRegistry());
             LogProbe log = MemberProbe.logOf(member);
             data.record().begins(log);
-            running = new Running(member, log);
+            running = new Running(member, log, world.backups().map(all -> all.start(this, member, this::now)));
             var _ = member.gone().thenRun(() -> world.timeline().after(0, () -> leave(started)));
             var _ = member.needsRepair()
                     .thenAccept(need -> world.timeline().after(0, () -> stopForRepair(started, machine, need)));
@@ -259,7 +250,7 @@ final class SimulatedMember {
             return;
         }
         try {
-            stopping.member().close();
+            stopping.close();
         } catch (SimulatedProcess.Ended e) {
             return;
         }
@@ -334,7 +325,7 @@ final class SimulatedMember {
         SimulatedProcess old = process;
         if (stopping != null && old != null) {
             try {
-                stopping.member().close();
+                stopping.close();
             } catch (SimulatedProcess.Ended e) {
                 return;
             }
@@ -501,17 +492,14 @@ final class SimulatedMember {
         return new MemberSettings(
                 identity,
                 new DataSettings(data.directory(), null, Retention.DEFAULT, 1),
-                new RaftSettings(
-                        Duration.ofMillis(100),
-                        ELECTION_TIMEOUT,
-                        world.sizes().snapshotCount(),
-                        WATCH_HISTORY,
-                        ReconfigCheck.DEFAULT,
-                        maxVersion,
-                        CheckSettings.DEFAULT),
+                world.sizes().raftSettings(maxVersion),
                 PeerPort.of(List.of(), null),
                 forced,
-                () -> BEGIN.plusNanos(world.timeline().nanos()).plus(clockError));
+                this::now);
+    }
+
+    private Instant now() {
+        return world.now().plus(clockError);
     }
 
     private MemberData newData() {

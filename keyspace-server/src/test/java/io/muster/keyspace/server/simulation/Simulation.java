@@ -22,8 +22,10 @@ final class Simulation {
 
     private final Schedule schedule;
     private final Story story = new Story();
-    private final World world;
-    private final Operator operator;
+    private final Sites sites;
+    // Those of the site that the moves are for.
+    private World world;
+    private Operator operator;
     private final NarrowLinks links;
     private final Optional<Machines> machines;
     private final Optional<MachineFaults> faults;
@@ -42,6 +44,7 @@ final class Simulation {
                 .findFirst();
         this.world = new World(schedule.seed(), userData.isPresent() ? 0 : schedule.members(), story);
         this.operator = new Operator(world);
+        this.sites = new Sites(world, operator);
         this.links = new NarrowLinks(world, schedule);
         this.machines = userData.map(move -> new Machines(
                 world, schedule.members(), List.of(Machines.Source.values()).get(move.number(0)), move.number(1) == 1));
@@ -71,6 +74,8 @@ final class Simulation {
         } catch (Violation e) {
             violation = e.getMessage();
             simulation.world.tell(violation);
+        } finally {
+            simulation.world.timeline().endThreads();
         }
         return new Result(
                 violation,
@@ -106,12 +111,16 @@ final class Simulation {
             }
             world.check();
         }
+        world.backups().ifPresent(backups -> backups.target().heal());
         if (machines.isPresent()) {
             faults.orElseThrow().end();
             new HealingWait(world, machines.get()).afterFaults().ifPresent(new Recovery(world, operator)::confirm);
+            sites.checkBackup();
             return;
         }
-        new Recovery(world, operator).run();
+        if (!sites.recover()) {
+            return;
+        }
         if (drill != null) {
             drill.awaitEnd();
         }
@@ -121,7 +130,10 @@ final class Simulation {
     }
 
     private static boolean precedesStart(Move move) {
-        return move.millis() == 0 && (move.kind() == Move.Kind.VERSION || move.kind() == Move.Kind.PRODUCTION_SIZES);
+        return move.millis() == 0
+                && (move.kind() == Move.Kind.VERSION
+                        || move.kind() == Move.Kind.PRODUCTION_SIZES
+                        || move.kind() == Move.Kind.TARGET);
     }
 
     private void perform(Move move) {
@@ -211,6 +223,24 @@ final class Simulation {
                     HOOK,
                     ROLL,
                     DOCTOR -> world.tell("left out, because the schedule has no machines: " + move.text());
+            case TARGET,
+                    TARGET_DOWN,
+                    TARGET_CUT,
+                    TARGET_SLOW,
+                    TARGET_FLAKY,
+                    TARGET_UP,
+                    CHECK_BACKUP,
+                    IMAGE_ALL,
+                    BOOT_IMAGES,
+                    LOSE_ALL,
+                    VISIT,
+                    RESTORE_BACKUP,
+                    START_EMPTY,
+                    DROP_TIMELINE -> {
+                Sites.Site site = sites.perform(move);
+                world = site.world();
+                operator = site.operator();
+            }
             case BLACKOUT -> {
                 tell(move);
                 world.members().forEach(SimulatedMember::losePower);

@@ -134,8 +134,8 @@ final class V3Clients {
     }
 
     /// @throws Violation for the first one
-    void check() {
-        for (SimulatedHistory history : world.histories().all()) {
+    void check(Histories histories) {
+        for (SimulatedHistory history : histories.all()) {
             List<ClientCall> own = calls.values().stream()
                     .map(sent -> sent.history() == history
                             ? sent.call()

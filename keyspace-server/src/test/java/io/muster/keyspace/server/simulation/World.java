@@ -8,13 +8,16 @@ import io.muster.member.MemberProbe;
 import io.muster.member.cluster.Membership;
 import io.muster.member.peer.SimulatedNetwork;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// A cluster in a world of its own: time, network, disks and chance follow from a seed. After each event it
 /// is compared with what must always hold.
 final class World {
-    private final Timeline timeline = new Timeline();
+    private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
+
+    private final Timeline timeline;
+    private final int site;
     private final long seed;
     private final Story story;
     private final SimulatedNetwork network;
@@ -30,17 +36,27 @@ final class World {
     private final Map<Long, SimulatedMember> members = new TreeMap<>();
     private final List<Long> founders = new ArrayList<>();
     private final Clients clients;
-    private final V3Clients v3 = new V3Clients(this);
+    private final V3Clients v3;
     private final Clones clones = new Clones(this);
     private final AddressChanges addresses = new AddressChanges(this);
-    private final Coverage coverage = new Coverage();
+    private final Coverage coverage;
     private MemberSizes sizes = MemberSizes.TINY;
+    private Optional<SimulatedBackups> backups = Optional.empty();
     private @Nullable String found;
 
     /// @param size the number of initial members; 0 if machines find them
     World(long seed, int size, Story story) {
+        this(seed, size, story, 0, null);
+        var _ = histories.of(Origin.EMPTY);
+    }
+
+    private World(long seed, int size, Story story, int site, @Nullable World sibling) {
         this.seed = seed;
         this.story = story;
+        this.site = site;
+        this.timeline = sibling == null ? new Timeline() : sibling.timeline;
+        this.v3 = sibling == null ? new V3Clients(this) : sibling.v3;
+        this.coverage = sibling == null ? new Coverage() : sibling.coverage;
         this.network = new SimulatedNetwork(timeline, random(0), new FrameObserver());
         this.clients = new Clients(this);
         List<MemberInfo> all = new ArrayList<>();
@@ -49,7 +65,49 @@ final class World {
             founders.add(id);
         }
         all.forEach(each -> members.put(each.id(), new SimulatedMember(this, each, all, random(each.id()))));
-        var _ = histories.of(Origin.EMPTY);
+    }
+
+    /// The same initial members on empty machines in another network. Both worlds have the same backup target.
+    World newSite(int number) {
+        World other = new World(seed * 31 + number, founders.size(), story, number, this);
+        other.sizes = sizes;
+        other.backups = backups;
+        backups.ifPresent(shared -> shared.tree().add(other));
+        if (!clients.trustsClocks()) {
+            other.clients.trustNoClock();
+        }
+        return other;
+    }
+
+    /// A new site with images of the initial members' disks, all from this instant.
+    World copySite(int number) {
+        members().forEach(SimulatedMember::announceEntries);
+        World other = newSite(number);
+        UnaryOperator<SimulatedHistory> copies = other.histories.copyFrom(histories);
+        for (SimulatedMember member : other.members()) {
+            MemberData original = Objects.requireNonNull(member(member.id())).data();
+            member.rollBack(new SimulatedMember.Image(member, new MemberData(original, member.data(), copies)));
+        }
+        return other;
+    }
+
+    /// 0 for the world in which a schedule begins.
+    int site() {
+        return site;
+    }
+
+    /// The correct time.
+    Instant now() {
+        return BEGIN.plusNanos(timeline.nanos());
+    }
+
+    Optional<SimulatedBackups> backups() {
+        return backups;
+    }
+
+    /// Lets all members that start later back up.
+    void useBackups(SimulatedBackups target) {
+        backups = Optional.of(target);
     }
 
     /// Another source of chance for each part of the world, so that they do not depend on each other.
@@ -206,7 +264,7 @@ final class World {
 
     /// Adds a line to the story.
     void tell(String line) {
-        story.add(timeline.nanos(), line);
+        story.add(timeline.nanos(), site == 0 ? line : "site " + site + ": " + line);
     }
 
     /// Notes what must not be, where it cannot be thrown.

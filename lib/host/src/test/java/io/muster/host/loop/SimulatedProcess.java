@@ -81,6 +81,15 @@ public final class SimulatedProcess implements Scheduler {
         return pausedUntil > timeline.nanos();
     }
 
+    long pausedUntil() {
+        return pausedUntil;
+    }
+
+    /// Runs code that blocks in [#await]. The world must end with [Timeline#endThreads].
+    public LockstepThread startThread(String name, Runnable body) {
+        return LockstepThread.start(timeline, this, name, body);
+    }
+
     /// Lets the present task take that much longer. The other loops go on meanwhile.
     public void spend(long nanos) {
         if (current == null) {
@@ -120,6 +129,10 @@ public final class SimulatedProcess implements Scheduler {
 
     @Override
     public boolean await(CompletableFuture<?> result, Duration limit) {
+        LockstepThread thread = LockstepThread.current();
+        if (thread != null) {
+            return thread.await(result, limit);
+        }
         long until = timeline.nanos() + limit.toNanos();
         while (!result.isDone()) {
             if (ended) {

@@ -1,6 +1,8 @@
 package io.muster.host.loop;
 
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.Predicate;
@@ -13,6 +15,7 @@ public final class Timeline {
             Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number);
 
     private final PriorityQueue<Event> events = new PriorityQueue<>(ORDER);
+    private final List<LockstepThread> threads = new ArrayList<>();
     private long nowNanos;
     private long number;
     private long steps;
@@ -28,6 +31,16 @@ public final class Timeline {
     /// The number of events so far.
     public long steps() {
         return steps;
+    }
+
+    /// Those that have not ended.
+    List<LockstepThread> threads() {
+        return threads;
+    }
+
+    /// Ends all threads. Call it when no more events will happen.
+    public void endThreads() {
+        List.copyOf(threads).forEach(LockstepThread::kill);
     }
 
     /// Adds an event.

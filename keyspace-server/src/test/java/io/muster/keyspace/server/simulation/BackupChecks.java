@@ -1,0 +1,116 @@
+package io.muster.keyspace.server.simulation;
+
+import io.muster.backup.restore.RestorePoint;
+import io.muster.keyspace.Command;
+import io.muster.keyspace.Event;
+import io.muster.keyspace.Key;
+import io.muster.keyspace.server.simulation.Coverage.Item;
+import io.muster.keyspace.wire.Diagnosis.Problem;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/// Compares what the program does with a backup with what the [WriteLedger] knows of it.
+record BackupChecks(World world, SimulatedBackups backups) {
+    private static final Set<String> FAILURES = Set.of("backup-age", "backup-target");
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration STEP = Duration.ofMillis(250);
+
+    /// The default restore must have every write that nobody has dropped, or refuse.
+    ///
+    /// @return its last write; empty if it refuses
+    Optional<ClientWrite> checkDefault() {
+        WriteLedger ledger = backups.ledger();
+        if (ledger.isUnbroken()) {
+            world.coverage().count(Item.UNBROKEN_BACKUP);
+        }
+        try {
+            BackupOperator.Restored restored =
+                    new BackupOperator(world, backups).rebuild("", new RestorePoint.Newest());
+            BitSet lacking = restored.last().lacking(ledger.required());
+            if (!lacking.isEmpty()) {
+                throw new Violation(
+                        "the default restore lacks " + backups.tree().describe(lacking)
+                                + ", which nobody has dropped; it gives " + restored.reached());
+            }
+            world.coverage().count(Item.COMPLETE_DEFAULT);
+            return Optional.of(restored.last());
+        } catch (IOException e) {
+            if (ledger.isUnbroken()) {
+                throw new Violation("the default restore refuses, although there was no fork: " + e.getMessage());
+            }
+            world.tell("the default restore refuses: " + e.getMessage());
+            world.coverage().count(Item.REFUSED_DEFAULT);
+            return Optional.empty();
+        }
+    }
+
+    /// For the only running cluster, after the last fault.
+    void checkCluster(SimulatedHistory history) {
+        if (members(history).stream().anyMatch(member -> member.member().history() == 0)) {
+            return;
+        }
+        pass(backups.settings().maxLag());
+        await("the backup does not catch up", history, () -> warnings(history).stream()
+                .noneMatch(problem -> FAILURES.contains(problem.check())));
+        checkLag(history);
+        var _ = checkDefault();
+    }
+
+    private void checkLag(SimulatedHistory history) {
+        Optional<SimulatedMember> leader =
+                members(history).stream().filter(SimulatedMember::isLeader).findFirst();
+        if (leader.isEmpty()) {
+            return;
+        }
+        var command = new Command.Set(Key.of("/last"), false, "last", null, false);
+        var response = world.clients().write(leader.get(), command, 0);
+        while (!response.isDone() && leader.get().isLeader()) {
+            pass(Duration.ofMillis(1));
+        }
+        BitSet acknowledged = backups.tree().last(history).path();
+        pass(backups.settings().maxLag());
+        if (response.isDone()
+                && response.join() instanceof Event
+                && leader.get().isLeader()) {
+            world.coverage().count(Item.BACKUP_LAG);
+            acknowledged.andNot(backups.ledger().held(""));
+            acknowledged = backups.tree().effective(acknowledged);
+            if (!acknowledged.isEmpty()) {
+                throw new Violation("after the allowed lag, the target lacks "
+                        + backups.tree().describe(acknowledged));
+            }
+        }
+    }
+
+    private List<SimulatedMember> members(SimulatedHistory history) {
+        return world.members().stream()
+                .filter(member -> member.isRunning() && member.history() == history && !history.isRemoved(member.id()))
+                .toList();
+    }
+
+    private List<Problem> warnings(SimulatedHistory history) {
+        return members(history).stream()
+                .flatMap(member -> member.backup().orElseThrow().warnings().stream())
+                .toList();
+    }
+
+    private void await(String failure, SimulatedHistory history, BooleanSupplier done) {
+        long limit = world.timeline().nanos() + LIMIT.toNanos();
+        while (!done.getAsBoolean()) {
+            if (world.timeline().nanos() > limit) {
+                throw new Violation(failure + " after all faults have ended: " + warnings(history));
+            }
+            pass(STEP);
+        }
+    }
+
+    private void pass(Duration time) {
+        world.runUntil(world.timeline().nanos() + time.toNanos());
+        world.check();
+    }
+}

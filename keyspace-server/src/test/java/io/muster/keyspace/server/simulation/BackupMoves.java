@@ -1,0 +1,80 @@
+package io.muster.keyspace.server.simulation;
+
+import io.muster.keyspace.server.simulation.Move.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/// The faults of a backup target, and the disasters after which an operator needs it.
+final class BackupMoves {
+    private static final int IMAGES = 2;
+
+    private BackupMoves() {}
+
+    /// The target, with faults in two of three schedules.
+    static List<Move> outages(RandomGenerator random, int members, int millis) {
+        List<Move> moves = new ArrayList<>();
+        boolean writeOnce = random.nextInt(8) == 0;
+        int retention = writeOnce || random.nextInt(6) == 0 ? 0 : 2_000 + random.nextInt(8_000);
+        moves.add(Move.of(0, Kind.TARGET, 1_000 + random.nextInt(2_000), retention, writeOnce ? 1 : 0));
+        for (int i = random.nextInt(3) == 0 ? 0 : 1 + random.nextInt(3); i > 0; i--) {
+            long at = random.nextInt(millis);
+            int length = 500 + random.nextInt(10_000);
+            moves.add(
+                    switch (random.nextInt(4)) {
+                        case 0 -> Move.of(at, Kind.TARGET_DOWN);
+                        case 1 -> Move.of(at, Kind.TARGET_CUT, random.nextInt(members + 1));
+                        case 2 -> Move.of(at, Kind.TARGET_SLOW, 20 + random.nextInt(800));
+                        default -> Move.of(at, Kind.TARGET_FLAKY, 5 + random.nextInt(40));
+                    });
+            moves.add(Move.of(at + length, Kind.TARGET_UP));
+            for (int id = random.nextInt(3) == 0 ? members : 0; id > 0; id--) {
+                long stop = at + random.nextInt(length);
+                moves.add(Move.of(stop, random.nextBoolean() ? Kind.STOP : Kind.KILL, id));
+                moves.add(Move.of(stop + 1 + random.nextInt(500), Kind.START, id));
+            }
+        }
+        moves.add(Move.of(2_000L + random.nextInt(millis), Kind.CHECK_BACKUP));
+        return moves;
+    }
+
+    static List<Move> disasters(RandomGenerator random, int members, int millis) {
+        List<Move> moves = new ArrayList<>();
+        moves.add(Move.of(2_000L + random.nextInt(millis / 4), Kind.IMAGE_ALL, 0));
+        moves.add(Move.of(2_000L + random.nextInt(millis), Kind.IMAGE_ALL, 1));
+        for (int i = random.nextInt(3); i >= 0; i--) {
+            long at = 4_000L + random.nextInt(millis - 4_000);
+            long next = at + 1 + random.nextInt(2_000);
+            if (random.nextInt(4) != 0) {
+                moves.add(Move.of(at, Kind.LOSE_ALL));
+            } else if (random.nextBoolean()) {
+                moves.add(Move.of(next + random.nextInt(6_000), Kind.VISIT, random.nextInt(4)));
+            }
+            if (random.nextInt(4) == 0) {
+                moves.add(Move.of(at, Kind.TARGET_DOWN));
+                moves.add(Move.of(next + random.nextInt(8_000), Kind.TARGET_UP));
+            }
+            moves.add(successor(random, members, next));
+            if (random.nextInt(4) == 0) {
+                moves.add(Move.of(next + random.nextInt(8_000), Kind.DROP_TIMELINE, 1 + random.nextInt(4)));
+            }
+            moves.add(Move.of(next + random.nextInt(6_000), Kind.CHECK_BACKUP));
+        }
+        return moves;
+    }
+
+    private static Move successor(RandomGenerator random, int members, long at) {
+        return switch (random.nextInt(10)) {
+            case 0, 1 -> Move.of(at, Kind.RESTORE_BACKUP, 0, 0);
+            case 2 -> Move.of(at, Kind.RESTORE_BACKUP, 0, 1 + random.nextInt(3_000));
+            case 3, 4 -> Move.of(at, Kind.RESTORE_BACKUP, 1 + random.nextInt(4), random.nextInt(2) * 1_000);
+            case 5 -> Move.of(at, Kind.START_EMPTY, random.nextInt(2));
+            default ->
+                Move.of(
+                        at,
+                        Kind.BOOT_IMAGES,
+                        random.nextInt(IMAGES),
+                        random.nextInt(3) == 0 ? random.nextInt(members) : 0);
+        };
+    }
+}

@@ -1,0 +1,41 @@
+package io.muster.keyspace.server.simulation;
+
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/// A committed entry that may come from a client, and the state after it. The writes of all histories form a tree: a
+/// restored state or a copy of a disk continues at the last write that it has.
+final class ClientWrite {
+    private final BitSet path;
+    private final Map<ByteBuffer, ClientWrite> next = new HashMap<>();
+
+    /// The state before any write.
+    ClientWrite() {
+        this.path = new BitSet();
+    }
+
+    ClientWrite(ClientWrite previous, int number) {
+        this.path = previous.path();
+        path.set(number);
+    }
+
+    /// The same for all logs that continue with this entry.
+    ClientWrite followedBy(byte[] entry, Supplier<ClientWrite> created) {
+        return next.computeIfAbsent(ByteBuffer.wrap(entry), _ -> created.get());
+    }
+
+    /// The numbers of this write and of all before it.
+    BitSet path() {
+        return (BitSet) path.clone();
+    }
+
+    /// Those of some writes that this state lacks.
+    BitSet lacking(BitSet writes) {
+        BitSet rest = (BitSet) writes.clone();
+        rest.andNot(path);
+        return rest;
+    }
+}

@@ -1,0 +1,97 @@
+package io.muster.keyspace.server.simulation;
+
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.muster.backup.store.DiskReserve;
+import io.muster.backup.store.ObjectStore;
+import io.muster.backup.upload.BackupHost;
+import io.muster.backup.upload.ContinuousBackup;
+import io.muster.common.etcd.BackupUrl;
+import io.muster.host.loop.LockstepThread;
+import io.muster.host.loop.SimulatedProcess;
+import io.muster.member.Member;
+import io.muster.member.backup.BackupService;
+import io.muster.member.backup.BackupSettings;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// The backup target of a schedule, into which all members upload with the code of production.
+final class SimulatedBackups {
+    private static final long RANDOM_PART = 1L << 40;
+
+    private final BackupSettings settings;
+    private final WriteTree tree = new WriteTree();
+    private final WriteLedger ledger;
+    private final SimulatedTarget target;
+
+    /// @param retention zero keeps everything
+    /// @param restoreAfter zero without the automatic restore
+    SimulatedBackups(World world, Duration lag, Duration retention, Duration restoreAfter) {
+        this.settings = new BackupSettings(
+                BackupUrl.parse("s3://simulated"), Optional.empty(), lag, retention, restoreAfter, 0);
+        this.ledger = new WriteLedger(world, tree);
+        this.target = new SimulatedTarget(world.timeline(), world.random(RANDOM_PART), ledger);
+        tree.add(world);
+    }
+
+    /// The program's use of a store and of threads, in a simulated process.
+    private record Host(SimulatedProcess process, ObjectStore store) implements BackupHost {
+        @Override
+        public ObjectStore open(BackupUrl url, DiskReserve reserve) {
+            return store;
+        }
+
+        @Override
+        public Worker start(String name, Runnable body) {
+            LockstepThread thread = process.startThread(name, body);
+            return new Worker(thread.ended(), thread::interrupt);
+        }
+    }
+
+    BackupSettings settings() {
+        return settings;
+    }
+
+    SimulatedTarget target() {
+        return target;
+    }
+
+    WriteTree tree() {
+        return tree;
+    }
+
+    WriteLedger ledger() {
+        return ledger;
+    }
+
+    /// Blocking code that uses the target.
+    interface Work<T> {
+        T on(ObjectStore store) throws IOException;
+    }
+
+    /// Runs such code in a process that has no member yet. The result never arrives if the process ends first.
+    <T> CompletableFuture<T> call(SimulatedProcess process, long machine, Work<T> work) {
+        var result = new CompletableFuture<T>();
+        ObjectStore store = target.from(process, machine, _ -> WriteLedger.Content.NONE);
+        var _ = process.startThread("backup-target", () -> {
+            // What depends on the result must run on the world's thread.
+            try {
+                T value = work.on(store);
+                process.after(0, () -> result.complete(value));
+            } catch (IOException e) {
+                process.after(0, () -> result.completeExceptionally(e));
+            }
+        });
+        return result;
+    }
+
+    /// Begins the backup of a running member.
+    BackupService.Running start(SimulatedMember member, Member program, InstantSource clock) {
+        SimulatedProcess process = member.process();
+        ObjectStore store = target.from(process, member.machine(), name -> ledger.contentOf(name, member.history()));
+        return new ContinuousBackup.Service(new Host(process, store))
+                .start(program, "", settings, clock, new CompositeMeterRegistry());
+    }
+}

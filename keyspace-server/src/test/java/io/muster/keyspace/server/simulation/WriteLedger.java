@@ -1,0 +1,135 @@
+package io.muster.keyspace.server.simulation;
+
+import io.muster.backup.format.BackupObject;
+import io.muster.keyspace.server.simulation.Coverage.Item;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Which client writes each object at the target has, and which ones the operator has chosen to drop. That follows from
+/// the names of the objects and the logs of their uploaders, and never from what the program records about timelines.
+final class WriteLedger {
+    private final World world;
+    private final WriteTree tree;
+    private final NavigableMap<String, Content> objects = new TreeMap<>();
+    private final Set<SimulatedHistory> uploaders = new HashSet<>();
+    private final BitSet everHeld = new BitSet();
+    private final BitSet dropped = new BitSet();
+
+    /// What an object has of a log.
+    ///
+    /// @param first its first entry; 0 for a snapshot
+    record Content(@Nullable SimulatedHistory history, long first, long last, BitSet writes) {
+        static final Content NONE = new Content(null, 0, 0, new BitSet());
+    }
+
+    WriteLedger(World world, WriteTree tree) {
+        this.world = world;
+        this.tree = tree;
+    }
+
+    /// What a member of this history uploads under a name.
+    Content contentOf(String name, SimulatedHistory history) {
+        BackupObject object =
+                BackupObject.parse(name.substring(name.lastIndexOf('/') + 1), 0).orElse(null);
+        if (object == null) {
+            return new Content(history, -1, -1, new BitSet());
+        }
+        if (object.index() > history.log().last()) {
+            world.found("the object " + name + " has entries that " + history + " has not committed");
+        }
+        long first = object instanceof BackupObject.Changes changes ? changes.first() : 0;
+        BitSet writes = tree.at(history, object.index()).path();
+        return new Content(
+                history,
+                first,
+                object.index(),
+                first == 0 ? writes : tree.at(history, first - 1).lacking(writes));
+    }
+
+    void stored(String name, Content content) {
+        if (content.history() != null) {
+            uploaders.add(content.history());
+        }
+        if (content.last() > 0) {
+            world.tell("the target has " + name + " of " + content.history());
+            everHeld.or(content.writes());
+            if (objects.put(name, content) != null) {
+                mustHoldAll("replacing " + name);
+            }
+        }
+    }
+
+    void deleted(String name) {
+        if (objects.remove(name) != null) {
+            world.tell("the target loses " + name);
+            world.coverage().count(Item.EXPIRED_OBJECT);
+            if (within(folderOf(name)).isEmpty()) {
+                world.coverage().count(Item.EXPIRED_TIMELINE);
+            }
+            mustHoldAll("deleting " + name);
+        }
+    }
+
+    private void mustHoldAll(String change) {
+        BitSet lost = required();
+        lost.andNot(held(""));
+        if (!lost.isEmpty()) {
+            world.found(change + " loses the last copy of " + tree.describe(lost) + ", which nobody has dropped");
+        }
+    }
+
+    /// The writes in the objects whose names begin like this.
+    BitSet held(String prefix) {
+        BitSet writes = new BitSet();
+        within(prefix).values().forEach(content -> writes.or(content.writes()));
+        return writes;
+    }
+
+    /// The writes with an effect that the target has had, and that the operator has not dropped.
+    BitSet required() {
+        BitSet writes = tree.effective(everHeld);
+        writes.andNot(dropped);
+        return writes;
+    }
+
+    /// All that the target has had, with or without an effect.
+    BitSet everHeld() {
+        return (BitSet) everHeld.clone();
+    }
+
+    void drop(BitSet writes) {
+        dropped.or(writes);
+    }
+
+    /// Whether only one history has uploaded, and one folder has a snapshot and all changes after it.
+    boolean isUnbroken() {
+        return uploaders.size() == 1
+                && objects.entrySet().stream()
+                        .filter(each -> each.getValue().first() == 0)
+                        .anyMatch(each -> reachesEnd(folderOf(each.getKey()), each.getValue()));
+    }
+
+    // Names sort by the last entry.
+    private boolean reachesEnd(String folder, Content snapshot) {
+        long end = snapshot.last();
+        for (Content changes : within(folder).values()) {
+            if (changes.first() > 0 && changes.first() <= end + 1) {
+                end = Math.max(end, changes.last());
+            }
+        }
+        return end >= objects.values().stream().mapToLong(Content::last).max().orElseThrow();
+    }
+
+    private Map<String, Content> within(String prefix) {
+        return objects.subMap(prefix, prefix + Character.MAX_VALUE);
+    }
+
+    private static String folderOf(String name) {
+        return name.substring(0, name.indexOf('/') + 1);
+    }
+}
