@@ -67,7 +67,7 @@ class BackupCommandsTest {
             assertContains("\"revision\":" + revision + ",", restored.ok("get none -w json"));
         }
         Directories.delete(root.resolve("restored"));
-        member("empty").close();
+        member("empty", "--backup-start-empty=always").close();
         refuses("choose one with --timeline");
         String first = ok("list", "-w", "json").split("\"", -1)[3];
         assertContains("revision 3", restore("--timeline=" + first));
@@ -113,7 +113,7 @@ class BackupCommandsTest {
             awaitBackup();
         }
         for (String cluster : List.of("live", "another")) {
-            try (Server member = new Server(root.resolve(cluster), url())) {
+            try (Server member = new Server(root.resolve(cluster), url(), "--backup-start-empty=always")) {
                 member.ok("put confidential again");
                 Eventually.await(
                         "the finding", () -> member.run("doctor").out().contains("--backup-key-file is not set"));

@@ -15,8 +15,10 @@ import io.muster.storage.MemberDir;
 import io.muster.storage.MemberIdentity;
 import io.muster.storage.Scratch;
 import io.muster.storage.StoppedDir;
+import io.muster.storage.Storage;
 import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +81,11 @@ public final class NewCluster {
         return new NewCluster(self, MemberIdentity.ofBackup(cluster.clusterId(), self), backup.origin());
     }
 
+    /// The only member of a cluster that keeps the ID of a lost one.
+    public static NewCluster inPlaceOf(long clusterId, MemberInfo self) {
+        return new NewCluster(self, MemberIdentity.ofBackup(clusterId, self), Optional.empty());
+    }
+
     /// The same member with the origin that a snapshot file names, if it names one.
     ///
     /// @throws IllegalArgumentException when the text is not understood
@@ -123,11 +131,27 @@ public final class NewCluster {
 
     /// The same with a v3 store.
     public void begin(Path dataDir, @Nullable Path walDir, StoreImage image, @Nullable V3Dump v3) throws IOException {
+        create(dataDir, walDir, made -> StoredState.found(made, walDir, identity, withoutMachines(image), v3));
+    }
+
+    /// The same with a history ID that is known beforehand, and with open places up to a target size.
+    public void beginSuccessor(Path dataDir, StoreImage image, @Nullable V3Dump v3, long history, int targetSize)
+            throws IOException {
+        create(dataDir, null, made -> {
+            try (Storage storage = StoredState.create(made, null, identity, image, v3)) {
+                StoredState.succeed(storage, withoutMachines(image), v3, history, targetSize);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    private void create(Path dataDir, @Nullable Path walDir, Consumer<Path> content) throws IOException {
         Path member = MemberDir.in(dataDir);
         requireUnused(dataDir, walDir);
         try (Scratch scratch = Scratch.in(dataDir)) {
             Path made = MemberDir.in(scratch.directory());
-            StoredState.found(scratch.directory(), walDir, identity, withoutMachines(image), v3);
+            content.accept(scratch.directory());
             if (origin.isPresent()) {
                 origin.get().save(scratch.directory());
             }

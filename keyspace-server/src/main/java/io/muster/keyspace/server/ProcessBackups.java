@@ -10,6 +10,7 @@ import io.muster.member.backup.BackupTarget;
 import io.muster.member.backup.Supersession;
 import io.muster.member.backup.TargetState;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,14 @@ final class ProcessBackups implements StartHost.Backups, AutoCloseable {
     @Override
     public CompletableFuture<BackupReply> stage(TargetState.Restorable state, BackupTarget.Successor successor) {
         return attempt(() -> new BackupReply.Staged(target().stage(state, successor, config.data(), progress)));
+    }
+
+    @Override
+    public CompletableFuture<BackupReply> recordEmptyStart(List<String> timelines) {
+        return attempt(() -> {
+            target().startEmpty(timelines, config.data());
+            return new BackupReply.Done();
+        });
     }
 
     @Override

@@ -108,7 +108,12 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
             if (!proxy) {
                 ClientSockets.checkPeers(config.addresses().listenPeers());
             }
+            new StartFiles(config).discardStaging();
             StartStep.Outcome outcome = StartProgress.observe(metrics::waitFor, start::await);
+            if (isNew && outcome instanceof StartStep.Resume) {
+                // An operator has restored the data directory while the start waited.
+                outcome = new StartStep.Restored();
+            }
             metrics.waitFor("the server is starting");
             if (outcome instanceof StartStep.Standby
                     || (outcome instanceof StartStep.Proxy waiting && waiting.standsBy())) {

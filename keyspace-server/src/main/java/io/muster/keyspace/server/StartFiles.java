@@ -16,6 +16,7 @@ import io.muster.storage.MemberIdentity;
 import io.muster.storage.PendingAddresses;
 import io.muster.storage.RegistrationFile;
 import io.muster.storage.RemovalMark;
+import io.muster.storage.StagingDir;
 import io.muster.storage.StoppedDir;
 import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
@@ -60,6 +61,15 @@ record StartFiles(ServerConfig config) {
     /// Whether an automatic restore has made the member, which has not run yet.
     boolean holdsSuccessor() {
         return DirectoryChecksums.isUnused(config.dataDir()) && history().hasId();
+    }
+
+    /// Deletes what an interrupted restore has left, whose log would keep a new member from starting.
+    void discardStaging() throws StartFailure {
+        try {
+            new StagingDir(config.data()).discard();
+        } catch (IOException e) {
+            throw new StartFailure("cannot delete an unfinished restore: " + Reason.of(e), e);
+        }
     }
 
     /// Why a new member could not start here.

@@ -1,6 +1,7 @@
 package io.muster.backup.upload;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.backup.start.BoundedTarget;
 import io.muster.backup.store.DiskReserve;
 import io.muster.backup.store.ObjectStore;
 import io.muster.backup.upload.BackupHealth.Job;
@@ -55,7 +56,7 @@ public final class ContinuousBackup implements BackupService.Running {
 
         @Override
         public BackupTarget open(BackupSettings settings) {
-            throw new UnsupportedOperationException("the backup target cannot be read at a start yet");
+            return new BoundedTarget(() -> host.open(settings.url(), DiskReserve.NONE), settings);
         }
     }
 

@@ -20,6 +20,9 @@ public interface BackupTarget extends AutoCloseable {
     /// Adds a record durably, unless it exists.
     void supersede(Supersession record) throws IOException, InterruptedException;
 
+    /// Saves, for a member that is about to bootstrap, that the operator drops these timelines as they are now.
+    void startEmpty(List<String> timelines, DataSettings data) throws IOException, InterruptedException;
+
     /// Restores and verifies the newest state of a timeline in a staging directory, in place of an earlier one.
     /// It keeps its cluster ID.
     ///

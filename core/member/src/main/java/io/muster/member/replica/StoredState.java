@@ -3,6 +3,7 @@ package io.muster.member.replica;
 import io.muster.common.cluster.Feature;
 import io.muster.consensus.Operation;
 import io.muster.keyspace.membership.ClusterMembers;
+import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.StoreImage;
@@ -137,16 +138,35 @@ public final class StoredState {
     /// @param walDir the directory of the log; null for a place below `dataDir`
     public static void found(
             Path dataDir, @Nullable Path walDir, MemberIdentity identity, StoreImage image, @Nullable V3Dump v3) {
-        int version = Math.max(image.cluster().version(), v3 == null ? 0 : Feature.V3_API.version());
-        try (Storage storage = open(dataDir, walDir, identity.raisedTo(version))) {
+        try (Storage storage = create(dataDir, walDir, identity, image, v3)) {
             found(storage, image, v3);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
+    /// Opens an empty storage of the cluster version that this state needs.
+    public static Storage create(
+            Path dataDir, @Nullable Path walDir, MemberIdentity identity, StoreImage image, @Nullable V3Dump v3) {
+        int version = Math.max(image.cluster().version(), v3 == null ? 0 : Feature.V3_API.version());
+        return open(dataDir, walDir, identity.raisedTo(version));
+    }
+
     /// Writes the same into an empty storage.
     public static void found(Storage storage, StoreImage image, @Nullable V3Dump v3) throws IOException {
+        found(storage, image, v3, MemberPlan.NONE);
+    }
+
+    /// The same for the only member of a cluster that has this history ID, and is to grow to a target size.
+    public static void succeed(Storage storage, StoreImage image, @Nullable V3Dump v3, long history, int targetSize)
+            throws IOException {
+        boolean hasPlan = Feature.MEMBER_PLAN.isIn(image.cluster().version());
+        found(storage, image, v3, hasPlan ? new MemberPlan(targetSize, 0, 0, 0) : MemberPlan.NONE);
+        storage.saveHistory(History.assigned(history));
+    }
+
+    private static void found(Storage storage, StoreImage image, @Nullable V3Dump v3, MemberPlan plan)
+            throws IOException {
         StoreImage begin = new StoreImage(
                 image.index(),
                 image.logTime(),
@@ -154,7 +174,7 @@ public final class StoredState {
                 ClusterMembers.NONE,
                 image.history(),
                 image.access(),
-                image.cluster().forNewCluster());
+                image.cluster().forNewCluster().withPlan(plan));
         List<Long> ids =
                 storage.identity().members().stream().map(member -> member.id()).toList();
         SnapshotMeta meta =

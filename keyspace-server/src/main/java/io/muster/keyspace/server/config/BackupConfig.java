@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param urlText the value of `--backup-url`, with its options
 /// @param restoreAfter zero for no automatic restore
 /// @param startEmpty the names of timelines, or `always`
+/// @param clusterToken the value of `--initial-cluster-token`, for the restore command
 public record BackupConfig(
         BackupUrl url,
         String urlText,
@@ -36,6 +37,7 @@ public record BackupConfig(
         Duration retention,
         Duration restoreAfter,
         List<String> startEmpty,
+        String clusterToken,
         long minFreeBytes) {
     private static @Nullable BackupService service;
 
@@ -63,6 +65,7 @@ public record BackupConfig(
                 duration(values, BackupFlags.RETENTION),
                 duration(values, BackupFlags.RESTORE_AFTER),
                 BackupFlags.timelines(values.text(BackupFlags.START_EMPTY)),
+                values.text("initial-cluster-token"),
                 minFreeBytes));
     }
 

@@ -47,6 +47,9 @@ final class AgreementSteps {
                     : new StartStep.Refuse(list.objection(fault.get())));
         }
         AgreementView view = look(in, list, self, state);
+        if (self.isPresent() && view.formed().stream().noneMatch(RunningCluster::hasStarted)) {
+            BackupGate.require(in);
+        }
         // It may own the token, if the service was restored from a backup. It then reclaims it.
         boolean contested = settings.hasToken() && view.showsOtherCluster();
         if (!view.formed().isEmpty() && !contested) {

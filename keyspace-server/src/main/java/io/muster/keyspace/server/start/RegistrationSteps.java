@@ -48,6 +48,7 @@ final class RegistrationSteps {
                             + " otherwise choose another --name",
                     PAUSE);
         }
+        BackupGate.require(in);
         var _ = in.need(new StartEffect.RecordId(self.hexId()));
         if (adopts && isUrl) {
             return new StartStep.Again();

@@ -129,6 +129,13 @@ public sealed interface StartEffect<A> extends StartRequest<A> {
         }
     }
 
+    record RecordEmptyStart(List<String> timelines) implements StartEffect<BackupReply> {
+        @Override
+        public CompletableFuture<BackupReply> sendTo(StartHost host) {
+            return host.backups().recordEmptyStart(timelines);
+        }
+    }
+
     record InstallRestore() implements StartEffect<InstallRestore> {
         @Override
         public CompletableFuture<InstallRestore> sendTo(StartHost host) {

@@ -132,6 +132,9 @@ public interface StartHost {
         /// Gives `Staged` or `Failed`.
         CompletableFuture<BackupReply> stage(TargetState.Restorable state, BackupTarget.Successor successor);
 
+        /// Gives `Done` or `Failed`.
+        CompletableFuture<BackupReply> recordEmptyStart(List<String> timelines);
+
         CompletableFuture<Void> install();
 
         CompletableFuture<Void> discard();

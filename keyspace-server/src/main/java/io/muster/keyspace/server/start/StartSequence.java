@@ -13,7 +13,11 @@ public final class StartSequence {
     public static StartStep next(StartSettings settings, LocalData data, ClusterObservation seen) {
         StartStep step;
         try {
-            step = decide(new StartInput(settings, data, seen));
+            var in = new StartInput(settings, data, seen);
+            step = decide(in);
+            if (step instanceof StartStep.Bootstrap bootstrap) {
+                step = BackupGate.beforeBootstrap(in, bootstrap);
+            }
         } catch (StartInput.Decided decided) {
             step = decided.step();
         }

@@ -63,12 +63,14 @@ public record StartSettings(
     /// @param restoreAfter zero for no automatic restore
     /// @param startEmpty the names of timelines, or `always`
     /// @param walDir the value of `--wal-dir`, which a restore needs too
+    /// @param clusterToken likewise, that of `--initial-cluster-token`
     public record BackupUse(
             String url,
             Duration restoreAfter,
             List<String> startEmpty,
             Optional<Path> keyFile,
-            Optional<Path> walDir) {}
+            Optional<Path> walDir,
+            String clusterToken) {}
 
     public static StartSettings of(ServerConfig config) {
         return new StartSettings(
@@ -94,7 +96,8 @@ public record StartSettings(
                                 given.restoreAfter(),
                                 given.startEmpty(),
                                 Optional.ofNullable(given.keyFile()),
-                                Optional.ofNullable(config.data().walDir()))));
+                                Optional.ofNullable(config.data().walDir()),
+                                given.clusterToken())));
     }
 
     private static Joining joining(JoinSettings join) {

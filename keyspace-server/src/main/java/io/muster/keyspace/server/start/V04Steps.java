@@ -72,6 +72,7 @@ final class V04Steps {
         return in.seen()
                 .earlier(MachineDiscovery.Finding.Peers.class)
                 .map(MachineDiscovery.Finding.class::cast)
+                .or(() -> in.seen().earlier(MachineDiscovery.Finding.Leads.class))
                 .or(() -> in.seen().earlier(MachineDiscovery.Finding.Nothing.class))
                 .orElseGet(() -> in.need(new StartEffect.RegisterV04(url)));
     }

@@ -32,6 +32,7 @@ public record WaitCause(Kind kind, long subject) {
         SUCCESSION_NOTICE(Volume.WARNING),
         SUCCESSION_UNKNOWN(Volume.WARNING),
         HEARTBEAT_CHANGING(Volume.ONCE),
+        BACKUP_EXISTS(Volume.WARNING),
         KUBERNETES(Volume.WARNING),
         V04_PEERS(Volume.ONCE);
 

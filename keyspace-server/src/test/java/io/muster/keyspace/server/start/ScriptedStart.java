@@ -35,6 +35,7 @@ final class ScriptedStart {
     TargetState backup = new TargetState.Unreadable("connection refused");
     Function<TargetState.Restorable, BackupReply> staging = BackupReply.Staged::new;
     BackupReply recording = new BackupReply.Done();
+    DnsReply dns = new DnsReply.Failed("no such domain");
     int replicas = 3;
     Function<Boolean, PodReply> claim = _ -> new PodReply.Unavailable("connection refused");
 
@@ -124,6 +125,8 @@ final class ScriptedStart {
             case StartQuery.ListToken _ -> token;
             case StartQuery.ReadPublication _ -> publication;
             case StartQuery.ReadHistory _ -> history;
+            case StartQuery.LookUpDns _ -> dns;
+            case StartEffect.RecordEmptyStart _ -> recording;
             case StartQuery.CheckDataDir _ -> Optional.empty();
             case StartQuery.PlanJoin plan ->
                 new JoinReply.Declined(plan.endpoint(), JoinReply.Kind.TEMPORARY, "no leader");

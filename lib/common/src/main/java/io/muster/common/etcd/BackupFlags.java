@@ -20,7 +20,7 @@ public final class BackupFlags {
     public static final String ALWAYS = "always";
 
     private static final String DEFAULT_MAX_LAG = "10s";
-    private static final String TIMELINE = "[0-9a-f]{16}-[0-9a-f]{16}-[1-9][0-9]{0,8}";
+    private static final String TIMELINE = "[0-9a-f]{16}-[0-9a-f]{16}-[1-9][0-9]{0,8}(\\.[0-9a-f]{8})?";
     // A cluster must survive an election and a restart of its processes.
     private static final Duration MIN_RESTORE_AFTER = Duration.ofSeconds(10);
 

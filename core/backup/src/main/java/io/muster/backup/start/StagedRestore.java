@@ -1,0 +1,63 @@
+package io.muster.backup.start;
+
+import io.muster.backup.lineage.BackupLineage;
+import io.muster.backup.lineage.LineageReader;
+import io.muster.backup.lineage.LogPrefix;
+import io.muster.backup.restore.Catalog;
+import io.muster.backup.restore.Inventory;
+import io.muster.backup.restore.Rebuild;
+import io.muster.backup.restore.RestorePoint;
+import io.muster.keyspace.store.RestoredIndex;
+import io.muster.member.backup.BackupTarget;
+import io.muster.member.backup.TargetState;
+import io.muster.offline.BoltSnapshot;
+import io.muster.offline.NewCluster;
+import io.muster.storage.StagingDir;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Restores a target's default state into a staging directory, as `etcdctl backup restore` would.
+record StagedRestore(StagingDir staging, BackupTarget.Successor successor, BoltSnapshot.Observer progress) {
+    private static final Logger LOG = LoggerFactory.getLogger(StagedRestore.class);
+
+    /// Leaves nothing behind if it fails.
+    ///
+    /// @param timeline the default, as the caller has read it
+    TargetState.Restorable of(TargetAccess target, String timeline) throws IOException, InterruptedException {
+        try {
+            return restore(target, timeline, staging.create());
+        } catch (IOException | RuntimeException | InterruptedException e) {
+            staging.discard();
+            throw e;
+        }
+    }
+
+    private TargetState.Restorable restore(TargetAccess target, String timeline, Path directory)
+            throws IOException, InterruptedException {
+        RestorePoint newest = new RestorePoint.Newest();
+        Catalog catalog = Catalog.read(target.store(), target.key(), "");
+        BackupLineage lineage = new LineageReader(target.store(), target.key()).read();
+        Inventory inventory = catalog.select(newest);
+        if (!inventory.id().toString().equals(timeline)) {
+            throw new IOException("the newest state is now in the timeline " + inventory.id() + ", not in " + timeline);
+        }
+        NewCluster cluster = NewCluster.inPlaceOf(inventory.id().cluster(), successor.self());
+        Rebuild.Reached end = new Rebuild(inventory, newest, true, progress, warning -> LOG.warn("{}", warning))
+                .intoTargetFor(
+                        directory,
+                        reached -> (origin, image, v3) -> cluster.withOrigin(origin)
+                                .withBackupOrigin(lineage.restored(
+                                                new LogPrefix(reached.timeline(), reached.index()), "newest", List.of())
+                                        .toText())
+                                .beginSuccessor(
+                                        directory,
+                                        RestoredIndex.bump(image),
+                                        v3 == null ? null : v3.bumpedBy(0),
+                                        successor.history(),
+                                        successor.targetSize()));
+        return TargetAccess.restorable(lineage, lineage.find(end.timeline()).orElseThrow(), end.index(), end.time());
+    }
+}

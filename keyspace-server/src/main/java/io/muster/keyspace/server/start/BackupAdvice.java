@@ -1,0 +1,73 @@
+package io.muster.keyspace.server.start;
+
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.member.backup.TargetState;
+import io.muster.member.cluster.InitialCluster;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Tells the operator of a server that waits beside a backup how to restore it, and how to start empty.
+record BackupAdvice(StartInput in, StartSettings.BackupUse backup, TargetState.Content content) {
+
+    /// The reason of the wait. It ends with the restore command, so that this can be copied.
+    static String of(StartInput in, TargetState.Content content) {
+        var advice = new BackupAdvice(in, in.settings().backup().orElseThrow(), content);
+        return "not starting an empty cluster: " + advice.finding() + ". " + advice.remedy();
+    }
+
+    private String finding() {
+        String subject = "the backup at " + backup.url() + " has data";
+        return switch (content) {
+            // Seconds would make a new line of every round while that cluster runs.
+            case TargetState.Restorable state ->
+                subject + " of cluster " + Long.toHexString(state.cluster()) + " from "
+                        + state.time().truncatedTo(ChronoUnit.MINUTES);
+            case TargetState.Unusable unusable -> subject + ", but " + unusable.reason();
+            case TargetState.Empty _ -> throw new IllegalStateException("an empty backup holds no server");
+        };
+    }
+
+    private String remedy() {
+        StartSettings settings = in.settings();
+        String startEmpty = "If that cluster has members left, start them; if it is another one, change --backup-url."
+                + " To start empty, set --backup-start-empty=" + String.join(",", content.timelines())
+                + " (in user-data: backup-start-empty). ";
+        String run = content instanceof TargetState.Unusable
+                ? "To restore, resolve that, and run this as the server's user"
+                : "To restore, run this as the server's user";
+        if (settings.hasToken() || settings.join() instanceof StartSettings.Joining.Pod) {
+            // The others are not known before they register.
+            return startEmpty + run + " on one machine only, and then start the others with --join="
+                    + settings.clientUrls().getFirst() + ": "
+                    + command(new InitialCluster(List.of(settings.member(0))));
+        }
+        InitialCluster initial = ListSteps.initial(in);
+        return startEmpty + run + (initial.members().size() == 1 ? "" : ", and on each other member what it prints")
+                + ": " + command(initial);
+    }
+
+    /// The command that restores this server as one of these members.
+    private String command(InitialCluster cluster) {
+        StartSettings settings = in.settings();
+        List<String> words = new ArrayList<>(List.of("etcdctl", "backup", "restore", "--backup-url", backup.url()));
+        backup.keyFile()
+                .ifPresent(file -> words.addAll(
+                        List.of("--backup-key-file", file.toAbsolutePath().toString())));
+        words.addAll(List.of(
+                "--replace", "--data-dir", settings.dataDir().toAbsolutePath().toString()));
+        backup.walDir()
+                .ifPresent(wal ->
+                        words.addAll(List.of("--wal-dir", wal.toAbsolutePath().toString())));
+        List<String> peerUrls =
+                cluster.named(settings.name()).map(MemberInfo::peerUrls).orElse(settings.peerUrls());
+        words.addAll(List.of("--name", settings.name(), "--initial-advertise-peer-urls", String.join(",", peerUrls)));
+        words.addAll(List.of("--initial-cluster", cluster.format(), "--initial-cluster-token", backup.clusterToken()));
+        return words.stream().map(BackupAdvice::quoted).collect(Collectors.joining(" "));
+    }
+
+    private static String quoted(String word) {
+        return word.matches("[\\w./:=,@+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+}
