@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.muster.common.heartbeat.ClusterHeartbeat;
+import io.muster.common.heartbeat.SignedHeartbeat;
+import io.muster.common.secret.SigningKey;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.member.cluster.PublishedCluster;
@@ -20,6 +23,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +43,10 @@ class PublicationTest {
     private static final String SECRET = "a secret that nobody can guess";
     private static final TokenCredential OWN = TokenCredential.generate(new SecureRandom());
     private static final TokenCredential OTHER = TokenCredential.generate(new SecureRandom());
+    private static final SigningKey SECRET_KEY = SigningKey.generate(new SecureRandom());
+    private static final ClusterHeartbeat HEARTBEAT = new ClusterHeartbeat(
+            7, 11, 1, Duration.ofMinutes(1), true, Instant.EPOCH, 1, 1, List.of(), List.of(), List.of());
+    private static final ClusterHeartbeat CLAIM = HEARTBEAT.succeededBy(12, 2, List.of(), List.of());
 
     private final String storage;
 
@@ -220,6 +229,41 @@ class PublicationTest {
 
         assertEquals(401, service.send("DELETE", path + "/_moved", "").statusCode());
         assertEquals(listing, service.get(path + "?recursive=true").body());
+    }
+
+    @Test
+    void heartbeatIsWrittenByTheClusterAndClaimedWithTheSecretItNames() throws Exception {
+        register();
+        String first = SignedHeartbeat.write(HEARTBEAT, "", List.of(SECRET_KEY, keyOf(OWN)));
+        assertEquals(401, write("_heartbeat", first), "no key is known yet");
+        assertEquals(201, put(signed(OWN, 1, 2)));
+        String listing = service.get(path + "?recursive=true").body();
+
+        assertEquals(401, write("_heartbeat", SignedHeartbeat.write(HEARTBEAT, "", List.of(SECRET_KEY))));
+        assertEquals(400, write("_heartbeat", signed(OWN, 2, 2)));
+        assertEquals(201, write("_heartbeat", first));
+        assertEquals(412, write("_heartbeat", first), "a repetition");
+        assertEquals(401, write("_heartbeat", SignedHeartbeat.write(CLAIM, first, List.of(keyOf(OTHER)))));
+        String claim = SignedHeartbeat.write(CLAIM, first, List.of(SECRET_KEY));
+        assertEquals(200, write("_heartbeat", claim));
+        assertEquals(401, write("_heartbeat", SignedHeartbeat.write(HEARTBEAT, claim, List.of(keyOf(OWN)))));
+
+        assertEquals(401, service.send("DELETE", path + "/_heartbeat", "").statusCode());
+        assertEquals(listing, service.get(path + "?recursive=true").body());
+        assertEquals(401, put(signed(OWN, 2, 3)), "a member of 0.3.0");
+        assertEquals(401, put(signedAs(HEARTBEAT.history())));
+        assertEquals(200, put(signedAs(CLAIM.history())));
+        assertEquals(200, admin("DELETE", "/cluster"));
+        assertEquals(404, service.get(path + "/_heartbeat").statusCode());
+    }
+
+    private static SigningKey keyOf(TokenCredential credential) {
+        return new SigningKey(credential.text());
+    }
+
+    private String signedAs(long history) {
+        var cluster = new PublishedCluster(initial.clusterId(), 2, OWN.key(), at(3));
+        return OWN.sign(PublishedCluster.withHistory(cluster.lines(), history));
     }
 
     private String claimOf(TokenCredential credential, int sequence) {

@@ -26,6 +26,7 @@ import io.muster.storage.RemovalMark;
 import io.muster.storage.Retention;
 import io.muster.storage.Scratch;
 import io.muster.storage.StoppedDir;
+import io.muster.storage.SupersededMark;
 import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -295,6 +296,7 @@ public final class QuorumRecovery implements AutoCloseable {
     public void force(Reach reach, Instant now) throws IOException {
         stopped.clearDamageMark();
         RemovalMark.clear(dataDir);
+        SupersededMark.clear(dataDir);
         // Opening the log takes the lock again, and fails if the member has started meanwhile.
         stopped.close();
         StoredState.force(dataDir, walDir, reach.identity(), new SecureRandom().nextLong(), now);

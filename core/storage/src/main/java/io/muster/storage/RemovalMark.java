@@ -17,13 +17,17 @@ public final class RemovalMark {
 
     /// Returns once the mark is durable.
     public static void save(Path dataDir) throws IOException {
+        save(dataDir, FILE);
+    }
+
+    static void save(Path dataDir, String name) throws IOException {
         Path member = MemberDir.of(dataDir);
         FilePermissions.makeDirectory(member);
         try {
-            DataDir.write(member, FILE, "format=1\n");
+            DataDir.write(member, name, "format=1\n");
         } catch (IOException e) {
             // A full disk may still have room for an empty file.
-            Files.write(file(dataDir), new byte[0]);
+            Files.write(member.resolve(name), new byte[0]);
             DataDir.force(member);
         }
     }

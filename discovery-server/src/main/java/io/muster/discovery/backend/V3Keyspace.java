@@ -7,6 +7,7 @@ import io.muster.grpc.Code;
 import io.muster.grpc.GrpcReply;
 import io.muster.grpc.Refusal;
 import io.muster.grpc.client.EtcdClient;
+import io.muster.grpc.client.KeptVersions;
 import io.muster.grpc.v3.Compare;
 import io.muster.grpc.v3.Compare.CompareResult;
 import io.muster.grpc.v3.Compare.CompareTarget;
@@ -32,6 +33,7 @@ import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.WatchRequest;
+import io.muster.member.token.TokenKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -87,9 +89,7 @@ final class V3Keyspace implements EtcdApi {
             case Command.Update update
             when !update.dir() && update.ttl() == null && !update.refresh() ->
                 put(Action.UPDATE, update.key(), update.value(), List.of(version(update.key(), CompareResult.GREATER)));
-            case Command.CompareAndSwap swap
-            when swap.ttl() == null && !swap.refresh() ->
-                put(Action.COMPARE_AND_SWAP, swap.key(), swap.value(), conditions(swap.key(), swap.condition()));
+            case Command.CompareAndSwap swap when swap.ttl() == null && !swap.refresh() -> swap(swap);
             case Command.Delete delete -> delete(Action.DELETE, delete.key(), delete.recursive(), List.of());
             case Command.CompareAndDelete delete ->
                 delete(Action.COMPARE_AND_DELETE, delete.key(), false, conditions(delete.key(), delete.condition()));
@@ -131,6 +131,16 @@ final class V3Keyspace implements EtcdApi {
                 ErrorCode.RAFT_INTERNAL,
                 refusal.code() == Code.UNAVAILABLE ? text : "the etcd with the tokens refused: " + text,
                 0);
+    }
+
+    private CompletableFuture<Outcome> swap(Command.CompareAndSwap swap) {
+        Key key = swap.key();
+        CompletableFuture<Boolean> overflows = key.name().equals(TokenKey.HEARTBEAT.name())
+                ? KeptVersions.areTooMany(etcd, V3Layout.stored(key))
+                : CompletableFuture.completedFuture(false);
+        return overflows.thenCompose(refused -> refused
+                ? CompletableFuture.completedFuture(new Failure(ErrorCode.RAFT_INTERNAL, KeptVersions.REFUSAL, index))
+                : put(Action.COMPARE_AND_SWAP, key, swap.value(), conditions(key, swap.condition())));
     }
 
     private CompletableFuture<Outcome> put(Action action, Key key, String value, List<Compare> conditions) {

@@ -5,6 +5,7 @@ import io.muster.keyspace.Command;
 import io.muster.keyspace.Node;
 import io.muster.member.cluster.PublishedCluster;
 import io.muster.member.token.TokenHold;
+import io.muster.member.token.TokenKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -112,7 +113,7 @@ public final class Administration {
         }
     }
 
-    /// Drops the members that a cluster has published, and lets any cluster publish next. A token that has expired
+    /// Drops the members and the heartbeat of a cluster, and lets any cluster publish next. A token that has expired
     /// or was deleted is forgotten, so that its cluster can recreate it.
     ///
     /// @return false when the token is unknown
@@ -128,6 +129,7 @@ public final class Administration {
         // Any cluster may claim such a token already, and a reset would end its hold.
         if (contents.hasAllFounders() || !TokenHold.isMarked(contents.keys())) {
             keyspace.write(new Command.Set(token.clusterKey(), false, PublishedCluster.RESET, null, false));
+            keyspace.remove(token.key(TokenKey.HEARTBEAT));
         }
         return true;
     }

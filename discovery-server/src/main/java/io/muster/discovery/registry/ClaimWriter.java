@@ -104,7 +104,8 @@ record ClaimWriter(BlockingKeyspace keyspace, Registry.Settings settings, Regist
             TokenContents contents, boolean secret, Map<String, String> values, String text, Instant now) {
         long bytes = MemoryEstimate.ofToken(values.size(), values)
                 + MemoryEstimate.ofPublication(text)
-                + MemoryEstimate.ofPublication(contents.keys().moved().text());
+                + MemoryEstimate.ofPublication(contents.keys().moved().text())
+                + MemoryEstimate.ofPublication(contents.keys().heartbeat().text());
         TokenRecord complete = TokenRecord.of(now, secret || contents.isSecret(), bytes)
                 .completedAt(now)
                 .asRecreated();

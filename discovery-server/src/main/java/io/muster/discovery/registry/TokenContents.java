@@ -30,6 +30,7 @@ import java.util.Optional;
 /// @param registrants the registrations in their order
 /// @param publication the node with the running cluster's members
 /// @param moved the node with its announcements; only read with a publication
+/// @param heartbeat the node with its heartbeat; only read with a publication
 /// @param index the store's index at this read
 record TokenContents(
         Token token,
@@ -39,6 +40,7 @@ record TokenContents(
         List<Node> registrants,
         Optional<Node> publication,
         Optional<Node> moved,
+        Optional<Node> heartbeat,
         Optional<TokenRecordStore.Versioned> stored,
         long index) {
     TokenContents {
@@ -58,6 +60,9 @@ record TokenContents(
         Optional<Node> moved = publication.isPresent()
                 ? keyspace.find(token.key(TokenKey.MOVED)).map(Event::node)
                 : Optional.empty();
+        Optional<Node> heartbeat = publication.isPresent()
+                ? keyspace.find(token.key(TokenKey.HEARTBEAT)).map(Event::node)
+                : Optional.empty();
         return new TokenContents(
                 token,
                 listing.isPresent(),
@@ -66,6 +71,7 @@ record TokenContents(
                 registrants,
                 publication,
                 moved,
+                heartbeat,
                 stored,
                 listing.map(Event::index).orElseGet(() -> keyspace.keyspace().index()));
     }
@@ -99,6 +105,7 @@ record TokenContents(
         registrants.forEach(node -> values.add(value(new TokenKey(node.key().name()), node)));
         publication.ifPresent(node -> values.add(value(TokenKey.CLUSTER, node)));
         moved.ifPresent(node -> values.add(value(TokenKey.MOVED, node)));
+        heartbeat.ifPresent(node -> values.add(value(TokenKey.HEARTBEAT, node)));
         return TokenState.of(values);
     }
 
@@ -127,7 +134,8 @@ record TokenContents(
     /// The estimated memory of what its cluster has stored.
     long clusterBytes() {
         return MemoryEstimate.ofPublication(publishedText())
-                + MemoryEstimate.ofPublication(moved.map(Node::value).orElse(""));
+                + MemoryEstimate.ofPublication(moved.map(Node::value).orElse(""))
+                + MemoryEstimate.ofPublication(heartbeat.map(Node::value).orElse(""));
     }
 
     /// The text of the publication; empty without one.

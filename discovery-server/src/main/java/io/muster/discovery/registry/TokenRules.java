@@ -66,6 +66,9 @@ record TokenRules(TokenContents contents, Instant now, int valueBytes) {
         if (place.equals(TokenKey.MOVED.name())) {
             return decideSigned(change, contents.keys().moved(), PublicationRules::announce);
         }
+        if (place.equals(TokenKey.HEARTBEAT.name())) {
+            return decideSigned(change, contents.keys().heartbeat(), PublicationRules::heartbeat);
+        }
         if (place.startsWith("_")) {
             return reject(ErrorCode.INVALID_FIELD, "names that begin with an underscore are reserved");
         }

@@ -78,7 +78,8 @@ final class TokenWriter {
                     && !(contents.isDeleted() && change.key().equals(token.sizeKey()))) {
                 return new Failure(ErrorCode.KEY_NOT_FOUND, token.directory().path(), contents.index());
             }
-            Decision decision = settings.permissive()
+            // A put of v3 has no condition, so only the rules keep two successors from claiming one heartbeat.
+            Decision decision = settings.permissive() && !change.key().equals(token.key(TokenKey.HEARTBEAT))
                     ? decidePermissively(change, contents)
                     : rules(contents, now).decide(change);
             switch (decision) {
@@ -151,6 +152,10 @@ final class TokenWriter {
                 + contents.clusterBytes()
                 - MemoryEstimate.ofPublication(publish.before().text())
                 + MemoryEstimate.ofPublication(publish.value());
+        // Most heartbeats change nothing here, and the comparison of an existing key notices a removal.
+        if (bytes == before.bytes() && publish.before().exists()) {
+            return true;
+        }
         if (!usage.addBytes(bytes - before.bytes())) {
             throw usage.full();
         }

@@ -25,7 +25,7 @@ record ShownToken(Token name, Registry.ResolvedToken stored) {
 
     /// The key in the registry for one of the hidden keys of the token's cluster. Ranges and watches omit them.
     Optional<Key> clusterKey(ByteString key) {
-        return Stream.of(TokenKey.CLUSTER, TokenKey.MOVED, TokenKey.CLAIM)
+        return Stream.of(TokenKey.CLUSTER, TokenKey.MOVED, TokenKey.HEARTBEAT, TokenKey.CLAIM)
                 .filter(hidden -> key.equals(ByteString.copyFromUtf8(path(hidden.name()))))
                 .findFirst()
                 .map(stored.token()::key);

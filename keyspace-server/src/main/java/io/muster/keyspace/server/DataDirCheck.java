@@ -46,6 +46,7 @@ record DataDirCheck(String action, List<String> warnings, boolean servesV2) {
     private static DataDirCheck check(ServerConfig config) throws StartFailure, IOException {
         Path dataDir = config.dataDir();
         OwnRemoval.refuseStart(config);
+        OwnSupersession.refuseStart(config);
         List<String> warnings = new ArrayList<>();
         try {
             DataDir.check(dataDir, config.data().walDir());

@@ -18,12 +18,14 @@ import io.muster.keyspace.server.bootstrap.StartProgress;
 import io.muster.keyspace.server.config.Invocation;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.start.ResumedMember;
+import io.muster.keyspace.server.start.StartStep;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.Member;
 import io.muster.member.MemberView;
 import io.muster.member.cluster.Membership;
 import io.muster.member.repair.RepairNeed;
 import io.muster.storage.StoppedDir;
+import io.muster.storage.SupersededMark;
 import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -190,9 +192,19 @@ public final class KeyspaceServer implements RunningServer {
                 .gone()
                 .thenRunAsync(() -> recordRemovalOf(started.member()))
                 .thenRunAsync(this::stopForGood, afterAMoment());
+        var _ = started.superseded()
+                .thenRunAsync(this::stayOut, Thread.ofPlatform().name("superseded")::start);
         var _ = started.member()
                 .needsRepair()
                 .thenAccept(need -> Thread.ofPlatform().name("repair").daemon().start(() -> repair(need)));
+    }
+
+    // Closing ends the clients' connections first, and then uploads the last changes.
+    private void stayOut() {
+        exitStatus = StartStep.Refuse.FINAL;
+        OwnSupersession.record(config.dataDir());
+        log().error(OwnSupersession.explain(config.dataDir()));
+        close();
     }
 
     // At once, in case the process is killed before it stops. A member without data may be discarded instead.
@@ -352,6 +364,9 @@ public final class KeyspaceServer implements RunningServer {
             }
             try {
                 server.awaitStop();
+                if (SupersededMark.isSet(config.dataDir())) {
+                    SystemdNotice.status(MemberRefusal.statusText(OwnSupersession.explain(config.dataDir())));
+                }
                 return server.exitStatus();
             } finally {
                 SystemdNotice.stopping();

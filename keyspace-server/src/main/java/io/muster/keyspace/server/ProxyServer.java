@@ -19,6 +19,8 @@ import io.muster.keyspace.server.proxy.ProxyPort;
 import io.muster.keyspace.server.proxy.ProxyProbes;
 import io.muster.keyspace.server.proxy.RevocationFollower;
 import io.muster.keyspace.server.proxy.RotationFollower;
+import io.muster.keyspace.server.proxy.SuccessorFollower;
+import io.muster.keyspace.server.succession.HeartbeatTiming;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.cluster.InitialCluster;
 import java.io.IOException;
@@ -40,6 +42,7 @@ public final class ProxyServer implements RunningServer {
     private final ConditionList conditions;
     private final Optional<SecretUpkeep> secret;
     private final Optional<MemberPoller> poller;
+    private final Optional<SuccessorFollower> successors;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private ProxyServer(
@@ -49,7 +52,9 @@ public final class ProxyServer implements RunningServer {
             ProxyCondition condition,
             ConditionList conditions,
             Optional<SecretUpkeep> secret,
-            Optional<MemberPoller> poller) {
+            Optional<MemberPoller> poller,
+            Optional<SuccessorFollower> successors) {
+        this.successors = successors;
         this.poller = poller;
         this.secret = secret;
         this.condition = condition;
@@ -133,7 +138,14 @@ public final class ProxyServer implements RunningServer {
                 new ProxyCondition(config, file, known, tls.toPeers(), probes),
                 conditions,
                 secret,
-                config.tls().secret().map(given -> poll(config, given, endpoints, revocations, conditions)));
+                config.tls().secret().map(given -> poll(config, given, endpoints, revocations, conditions)),
+                Heartbeats.register(config)
+                        .map(register -> new SuccessorFollower(
+                                register,
+                                new HeartbeatTiming(
+                                                config.backup().orElseThrow().restoreAfter())
+                                        .watch(),
+                                endpoints)));
     }
 
     private static MemberPoller poll(
@@ -196,6 +208,7 @@ public final class ProxyServer implements RunningServer {
     synchronized void stopServing() {
         if (closed.getCount() > 0) {
             poller.ifPresent(MemberPoller::close);
+            successors.ifPresent(SuccessorFollower::close);
             port.close();
             secret.ifPresent(SecretUpkeep::close);
             closed.countDown();

@@ -82,6 +82,7 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
             new StartFiles(config).setAside();
         }
         OwnRemoval.refuseStart(config);
+        OwnSupersession.refuseStart(config);
         List<EtcdOrigin> origin = new ArrayList<>();
         WrittenState written = takeOver(config, new V3Guard(config, log::warn).andThen(origin::add));
         boolean proxy = isProxy(config, log);

@@ -54,6 +54,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             ReadyLog ready,
             Optional<MachineHeartbeat> heartbeat,
             Optional<AddressPublisher> publisher,
+            Optional<MemberHeartbeat> succession,
             Optional<SecretUpkeep> secret,
             Optional<RotationCatchUp> rotation,
             Optional<BackupService.Running> backup,
@@ -68,6 +69,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             heartbeat.ifPresent(MachineHeartbeat::close);
             metrics.waitFor("the member is stopping");
             api.close();
+            succession.ifPresent(MemberHeartbeat::close);
             backup.ifPresent(BackupService.Running::close);
             secret.ifPresent(SecretUpkeep::close);
             v3.close();
@@ -94,6 +96,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         if (launch.forced()) {
             try {
                 OwnRemoval.forget(config.dataDir());
+                OwnSupersession.forget(config.dataDir());
             } catch (StartFailure e) {
                 member.close();
                 throw e;
@@ -118,6 +121,8 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         Optional<AddressPublisher> publisher = AddressPublisher.of(config, member, tls.toPeers());
         Optional<BackupService.Running> backup = wantedBackup.map(
                 given -> given.service().start(member, origin, given.settings(), OffsetClock.ofProcess(), meters));
+        Optional<MemberHeartbeat> succession =
+                wantedBackup.flatMap(given -> MemberHeartbeat.of(config, given, member, meters));
         var vitals = new VitalsSource(config, member, tls, policy, MachineMarks.of(config));
         ConditionList conditions = member.conditions();
         conditions.include(vitals::exposures);
@@ -152,6 +157,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                     OffsetClock.ofProcess(),
                     meters);
         } catch (RuntimeException e) {
+            succession.ifPresent(MemberHeartbeat::close);
             backup.ifPresent(BackupService.Running::close);
             secret.ifPresent(SecretUpkeep::close);
             v3.close();
@@ -166,6 +172,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         ReadyLog ready = new ReadyLog(member, config, launch.machine().scheduler(), api::v3Loaded, conditions::current);
         ready.logWhenReady();
         publisher.ifPresent(AddressPublisher::start);
+        succession.ifPresent(heartbeat -> heartbeat.job().start());
         scaleDown.complete(ScaleDown.begin(config, member, launch.machine().halt()));
         return new ServingMember(
                 member,
@@ -180,11 +187,19 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                                 config.peerUrls().getFirst(),
                                 conditions),
                         publisher,
+                        succession,
                         secret,
                         config.tls().secret().map(given -> new RotationCatchUp(config, given, member)),
                         backup,
                         scaleDown.join(),
                         SecretWriter.begin(config, member))));
+    }
+
+    /// Completes if a restored cluster succeeds this one. The member must then stop for good.
+    CompletableFuture<Long> superseded() {
+        return services.flatMap(Services::succession)
+                .map(heartbeat -> heartbeat.job().superseded())
+                .orElseGet(CompletableFuture::new);
     }
 
     @Override

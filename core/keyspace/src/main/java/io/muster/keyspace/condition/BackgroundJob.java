@@ -33,6 +33,7 @@ public enum BackgroundJob {
     PROXY_ENDPOINTS("proxy-endpoints", "refreshing the proxy's endpoints", 10),
     JOIN("join", "the wait for a place in the cluster", 0),
     TOKEN("discovery-token", "publishing at the discovery token", 0),
+    HEARTBEAT("heartbeat", "renewing the cluster's heartbeat", 0),
     PEER_URL("peer-url-update", "the update of the member's peer URLs", 10);
 
     private final String check;

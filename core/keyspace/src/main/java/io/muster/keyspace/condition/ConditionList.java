@@ -27,6 +27,11 @@ public final class ConditionList {
         return status;
     }
 
+    /// Whether the server runs this job.
+    public boolean has(BackgroundJob job) {
+        return jobs.stream().anyMatch(status -> status.job() == job);
+    }
+
     /// Adds conditions that follow from the current state, such as those of the setup.
     ///
     /// @param source must not block; the names of its checks must be constants, because they are metric

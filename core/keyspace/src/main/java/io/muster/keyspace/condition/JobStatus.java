@@ -19,6 +19,10 @@ public final class JobStatus {
         this.nanoTime = nanoTime;
     }
 
+    BackgroundJob job() {
+        return job;
+    }
+
     /// Reports a failed attempt. It is a warning once the job has failed for its grace period.
     ///
     /// @param problem shown without authentication, so it must contain no token, secret or key

@@ -34,6 +34,17 @@ public record PublishedCluster(long clusterId, long sequence, String key, List<M
                 .filter(found -> found.clusterId != 0 && found.sequence > 0 && !found.members.isEmpty());
     }
 
+    /// Adds the history of the cluster that publishes these lines.
+    public static SignedLines withHistory(SignedLines lines, long history) {
+        return lines.with("history", Long.toHexString(history));
+    }
+
+    /// The history that has published a text; 0 if it names none, as those of 0.3.0.
+    public static long historyIn(String text) {
+        return SignedLines.parse(text, lines -> Long.parseUnsignedLong(lines.value("history"), 16))
+                .orElse(0L);
+    }
+
     /// The text without a signature.
     public SignedLines lines() {
         return SignedLines.EMPTY

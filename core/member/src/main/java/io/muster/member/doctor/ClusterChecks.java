@@ -43,6 +43,7 @@ final class ClusterChecks {
         checks.store();
         checks.versions();
         checks.secrets();
+        checks.automaticRestore();
         checks.authentication();
         checks.conditions();
         return checks.found;
@@ -246,6 +247,22 @@ final class ClusterChecks {
                     "secret-rotation",
                     "a rotation is unfinished, so two cluster secrets are trusted: " + files,
                     "update the applications and the user-data, then run etcdctl secret rotate --finish; in a rotation by hand, take the next step");
+        }
+    }
+
+    private void automaticRestore() {
+        List<Observed> lacking = cluster.members().stream()
+                .filter(each ->
+                        each.vitals().filter(vitals -> !vitals.staysOut()).isPresent())
+                .toList();
+        if (!lacking.isEmpty()
+                && cluster.members().stream()
+                        .anyMatch(each -> each.vitals().filter(Vitals::staysOut).isPresent())) {
+            warning(
+                    "restore-setting",
+                    "new machines would not restore this cluster, because " + cluster.labels(lacking)
+                            + " would not stay out afterwards",
+                    "upgrade all members, and set --backup-restore-after on each");
         }
     }
 

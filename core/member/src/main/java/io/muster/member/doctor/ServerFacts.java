@@ -1,5 +1,6 @@
 package io.muster.member.doctor;
 
+import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.Exposure;
 import io.muster.member.Member;
@@ -55,6 +56,7 @@ public record ServerFacts(
                         member.countsTowardQuorums(),
                         member.status().leaderId(),
                         member.latestVoters().stream().sorted().toList(),
-                        member.healing().isPresent()));
+                        member.healing().isPresent(),
+                        member.conditions().has(BackgroundJob.HEARTBEAT)));
     }
 }

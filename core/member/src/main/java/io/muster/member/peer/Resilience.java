@@ -9,4 +9,6 @@ import java.util.List;
 /// @param leader the leader that it follows; 0 for none
 /// @param voters the members whose votes it would count
 /// @param heals whether its settings make a new machine replace a lost one
-public record Resilience(List<String> machine, boolean counts, long leader, List<Long> voters, boolean heals) {}
+/// @param staysOut whether it has `--backup-restore-after`, so that it stops if its history is superseded
+public record Resilience(
+        List<String> machine, boolean counts, long leader, List<Long> voters, boolean heals, boolean staysOut) {}

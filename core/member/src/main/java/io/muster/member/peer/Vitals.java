@@ -54,4 +54,9 @@ public record Vitals(
         warnings = Objects.requireNonNullElse(warnings, List.of());
         secrets = Objects.requireNonNullElse(secrets, List.of());
     }
+
+    /// See [Resilience#staysOut].
+    public boolean staysOut() {
+        return resilience != null && resilience.staysOut();
+    }
 }

@@ -1,9 +1,11 @@
 package io.muster.member.token;
 
+import io.muster.common.heartbeat.SignedHeartbeat;
 import io.muster.member.cluster.PublishedCluster;
 import io.muster.member.cluster.SignedLines;
 import io.muster.member.cluster.TokenCredential;
 import io.muster.member.token.TokenFailure.Kind;
+import java.util.List;
 import java.util.Optional;
 
 /// The rules for a cluster's writes at its token. Muster's service enforces them, and members apply them before they
@@ -37,6 +39,24 @@ public record PublicationRules(TokenState state) {
                 state.announced().map(Announcements::sequence).orElse(0L));
     }
 
+    /// For a write of [TokenKey#HEARTBEAT]. The token's cluster writes the first one. It names the keys of the
+    /// cluster secret, with which a new machine signs its claim.
+    public Optional<TokenFailure> heartbeat(String text) {
+        SignedHeartbeat next = SignedHeartbeat.parse(text).orElse(null);
+        if (next == null) {
+            return malformed("heartbeat");
+        } else if (!next.replaces(state.heartbeat().text())) {
+            return reject(Kind.OVERTAKEN, "another heartbeat came first");
+        } else if (state.bars(next.heartbeat().history())) {
+            return superseded();
+        } else if (next.continues(state.heartbeat().text())) {
+            return Optional.empty();
+        } else if (!state.isFull() || state.published().isEmpty()) {
+            return reject(Kind.FORBIDDEN, "no cluster has published at the token yet");
+        }
+        return next.isSignedByAny(List.of(state.published().get().key())) ? Optional.empty() : unsigned();
+    }
+
     /// For a [TokenClaim]. A full token is never claimed: its initial members may run.
     public Optional<TokenFailure> claim(String text) {
         Optional<TokenClaim> claim = TokenClaim.parse(text);
@@ -65,7 +85,13 @@ public record PublicationRules(TokenState state) {
     }
 
     private Optional<TokenFailure> signature(PublishedCluster next, String text) {
-        String key = state.published().orElse(next).key();
+        long history = PublishedCluster.historyIn(text);
+        if (state.bars(history)) {
+            return superseded();
+        }
+        String key = state.passesTo(history, next.key())
+                ? next.key()
+                : state.published().orElse(next).key();
         return next.key().equals(key) && TokenCredential.isSigned(text, key) ? Optional.empty() : unsigned();
     }
 
@@ -88,6 +114,10 @@ public record PublicationRules(TokenState state) {
         return next == before + 1
                 ? Optional.empty()
                 : reject(Kind.OVERTAKEN, "another publication came first; the next is number " + (before + 1));
+    }
+
+    private static Optional<TokenFailure> superseded() {
+        return reject(Kind.FORBIDDEN, "a restore has superseded this cluster");
     }
 
     private static Optional<TokenFailure> unsigned() {

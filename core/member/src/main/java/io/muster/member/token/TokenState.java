@@ -1,5 +1,6 @@
 package io.muster.member.token;
 
+import io.muster.common.heartbeat.SignedHeartbeat;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.member.cluster.PublishedCluster;
@@ -11,7 +12,12 @@ import java.util.stream.Stream;
 /// The keys of a discovery token.
 ///
 /// @param registrations in the order of their creation
-public record TokenState(TokenValue size, List<TokenValue> registrations, TokenValue publication, TokenValue moved) {
+public record TokenState(
+        TokenValue size,
+        List<TokenValue> registrations,
+        TokenValue publication,
+        TokenValue moved,
+        TokenValue heartbeat) {
     /// The value of the size while a cluster rebuilds the token. No discovery client registers then.
     public static final String CLOSED = "closed";
 
@@ -25,7 +31,8 @@ public record TokenState(TokenValue size, List<TokenValue> registrations, TokenV
                 find(values, TokenKey.SIZE),
                 values.stream().filter(value -> value.key().isRegistration()).toList(),
                 find(values, TokenKey.CLUSTER),
-                find(values, TokenKey.MOVED));
+                find(values, TokenKey.MOVED),
+                find(values, TokenKey.HEARTBEAT));
     }
 
     private static TokenValue find(List<TokenValue> values, TokenKey key) {
@@ -78,6 +85,23 @@ public record TokenState(TokenValue size, List<TokenValue> registrations, TokenV
     public Optional<Announcements> announced() {
         return published().flatMap(cluster -> Announcements.parse(moved.text())
                 .filter(found -> found.isOf(cluster, moved.text())));
+    }
+
+    /// Whether the heartbeat bars a history from publishing. After a succession, that includes 0 for an unknown one.
+    public boolean bars(long history) {
+        return SignedHeartbeat.parse(heartbeat.text())
+                .map(found -> found.heartbeat().superseded())
+                .filter(superseded -> history == 0 ? !superseded.isEmpty() : superseded.contains(history))
+                .isPresent();
+    }
+
+    /// Whether the publication is a superseded cluster's, and its successor has this history and key. The key
+    /// differs if the backup did not have the credential yet.
+    public boolean passesTo(long history, String key) {
+        return bars(PublishedCluster.historyIn(publication.text()))
+                && SignedHeartbeat.parse(heartbeat.text())
+                        .filter(found -> found.heartbeat().history() == history && found.isSignedByAny(List.of(key)))
+                        .isPresent();
     }
 
     /// Every address at which the token's cluster may have a member, the latest first. An ID can occur repeatedly.

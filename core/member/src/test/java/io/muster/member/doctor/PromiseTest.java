@@ -44,6 +44,7 @@ class PromiseTest {
         boolean earlierRelease;
         boolean counts = true;
         boolean heals;
+        boolean staysOut;
         long leader = 1;
         List<String> machine = List.of();
         List<Long> voters;
@@ -83,7 +84,7 @@ class PromiseTest {
                     0,
                     conditions,
                     List.of(),
-                    earlierRelease ? null : new Resilience(machine, counts, leader, voters, heals));
+                    earlierRelease ? null : new Resilience(machine, counts, leader, voters, heals, staysOut));
             return new Examination.Observed(
                     info(), true, CallingPeer.UNKNOWN, new MemberFigures("1", 9, 1, 1, "", vitals), 0, 0);
         }
@@ -164,6 +165,17 @@ class PromiseTest {
         assertEquals("voters 2", findings(3, cluster -> cluster.server(2).voters = List.of(1L, 2L)));
         assertEquals("voters 5", findings(5, cluster -> cluster.servers.removeLast()));
         assertEquals("incomplete 2", findings(3, cluster -> cluster.server(2).earlierRelease = true));
+    }
+
+    @Test
+    void allMembersOrNoneMustStayOutAfterARestore() {
+        assertEquals("", findings(3, cluster -> cluster.servers.forEach(each -> each.staysOut = true)));
+        assertEquals("restore-setting", findings(3, cluster -> cluster.server(2).staysOut = true));
+        assertTrue(findings(3, cluster -> {
+                    cluster.servers.forEach(each -> each.staysOut = true);
+                    cluster.server(2).earlierRelease = true;
+                })
+                .contains("restore-setting"));
     }
 
     @Test

@@ -59,6 +59,7 @@ public final class ClusterEndpoints implements ForwardTargets, AutoCloseable {
     private final ClientTls tls;
     private final Consumer<ClusterMode> modes;
     private final Map<String, Long> failedAt = new ConcurrentHashMap<>();
+    private final Set<Long> superseded = ConcurrentHashMap.newKeySet();
     private final Semaphore hurry = new Semaphore(0);
     private final JobStatus refreshing;
     private final JobStatus saving;
@@ -113,6 +114,9 @@ public final class ClusterEndpoints implements ForwardTargets, AutoCloseable {
     }
 
     List<String> all() {
+        if (isSuperseded(last)) {
+            return List.of();
+        }
         List<String> other = foreignUrls;
         return other.isEmpty()
                 ? clientUrls
@@ -134,6 +138,18 @@ public final class ClusterEndpoints implements ForwardTargets, AutoCloseable {
         }
         failedAt.put(url, now);
         hurry.release();
+    }
+
+    /// Stops using the members of these histories, and looks for their successor.
+    void avoid(List<Long> histories) {
+        if (superseded.addAll(histories) && isSuperseded(last)) {
+            LOG.warn("new machines have restored the cluster from its backup; no longer using {}", clientUrls);
+            hurry.release();
+        }
+    }
+
+    private boolean isSuperseded(@Nullable RunningCluster cluster) {
+        return cluster != null && superseded.contains(cluster.history());
     }
 
     /// Asks the members again soon.
@@ -204,6 +220,9 @@ public final class ClusterEndpoints implements ForwardTargets, AutoCloseable {
         if (last != null && last.clusterId() != cluster.get().clusterId()) {
             foreignUrls = List.of();
         }
+        if (isSuperseded(last)) {
+            clientUrls = List.of();
+        }
         last = cluster.get();
         modes.accept(cluster.get().mode());
         // A member that has just restarted lists no client URLs until it has applied its log.
@@ -254,7 +273,7 @@ public final class ClusterEndpoints implements ForwardTargets, AutoCloseable {
         Optional<RunningCluster> successor = Optional.empty();
         for (String url : urls) {
             Optional<RunningCluster> found = RunningCluster.ask(http, List.of(url), LOG::info);
-            if (found.isEmpty()) {
+            if (found.isEmpty() || isSuperseded(found.get())) {
                 continue;
             }
             // Without a token's confirmation, another cluster is followed once none of the previous one responds.
@@ -300,8 +319,9 @@ public final class ClusterEndpoints implements ForwardTargets, AutoCloseable {
         Optional<PublishedCluster> published = hints.read();
         hintsDue = System.nanoTime() + HINT_INTERVAL.toNanos();
         for (String url : published.map(PublishedCluster::peerUrls).orElse(List.of())) {
-            Optional<RunningCluster> found =
-                    RunningCluster.ask(http, List.of(url), LOG::info).filter(published.orElseThrow()::describes);
+            Optional<RunningCluster> found = RunningCluster.ask(http, List.of(url), LOG::info)
+                    .filter(published.orElseThrow()::describes)
+                    .filter(cluster -> !isSuperseded(cluster));
             if (found.isPresent()) {
                 LOG.info("found the cluster at {}, which it has published at the discovery token", url);
                 clusterId = found.get().clusterId();

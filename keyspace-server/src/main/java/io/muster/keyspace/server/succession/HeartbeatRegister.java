@@ -69,6 +69,17 @@ public final class HeartbeatRegister {
                 .exceptionally(thrown -> new HeartbeatWrite.Failed(reason(thrown)));
     }
 
+    /// Whether the reading names exactly this server's keys, which change with a rotation.
+    boolean hasAllSignatures(Readout reading) {
+        return SignedHeartbeat.parse(reading.content().text())
+                .filter(found -> found.keys().equals(publicKeys()))
+                .isPresent();
+    }
+
+    private List<String> publicKeys() {
+        return keys.get().stream().map(SigningKey::publicKey).toList();
+    }
+
     private HeartbeatReading verify(Content content) {
         if (content.text().isEmpty()) {
             return new Absent(content);
@@ -77,9 +88,7 @@ public final class HeartbeatRegister {
         if (found.isEmpty()) {
             return new Unverified("the heartbeat is malformed, or was written by a later release", content);
         }
-        return found.get()
-                        .isSignedByAny(
-                                keys.get().stream().map(SigningKey::publicKey).toList())
+        return found.get().isSignedByAny(publicKeys())
                 ? new Present(found.get().heartbeat(), content)
                 : new Unverified("the heartbeat is not signed with this server's cluster secret", content);
     }

@@ -5,6 +5,7 @@ import io.muster.grpc.Code;
 import io.muster.grpc.GrpcReply;
 import io.muster.grpc.Refusal;
 import io.muster.grpc.client.EtcdClient;
+import io.muster.grpc.client.KeptVersions;
 import io.muster.grpc.v3.Compare;
 import io.muster.grpc.v3.Compare.CompareResult;
 import io.muster.grpc.v3.Compare.CompareTarget;
@@ -66,11 +67,16 @@ final class EtcdTokenConnection implements TokenConnection {
     @Override
     public TokenValue replace(TokenValue before, String text) {
         TokenKey key = before.key();
+        if (key.equals(TokenKey.HEARTBEAT)
+                && KeptVersions.areTooMany(client, path(key)).join()) {
+            throw new TokenFailure(Kind.UNAVAILABLE, KeptVersions.REFUSAL);
+        }
         PutRequest put = put(key, text);
         GrpcReply<TxnResponse> reply =
                 ifUnchanged(before, RequestOp.newBuilder().setRequestPut(put));
-        // Muster's service compares the sequence number in these texts instead.
-        boolean numbered = key.equals(TokenKey.CLUSTER) || key.equals(TokenKey.MOVED);
+        // Muster's service compares what these texts say about their predecessor instead.
+        boolean numbered =
+                List.of(TokenKey.CLUSTER, TokenKey.MOVED, TokenKey.HEARTBEAT).contains(key);
         long revision = numbered && isUnimplemented(reply)
                 ? message(client.put(put).join()).getHeader().getRevision()
                 : succeeded(reply);

@@ -64,7 +64,9 @@ public final class RemoteToken implements TokenService {
             TokenValue size = connection.read(TokenKey.SIZE);
             List<TokenValue> registrations = connection.list();
             TokenValue publication = connection.read(TokenKey.CLUSTER);
-            return new TokenState(size, registrations, publication, connection.read(TokenKey.MOVED));
+            TokenValue moved = connection.read(TokenKey.MOVED);
+            // After the publication, so that a successor's publication comes with its heartbeat.
+            return new TokenState(size, registrations, publication, moved, connection.read(TokenKey.HEARTBEAT));
         });
     }
 

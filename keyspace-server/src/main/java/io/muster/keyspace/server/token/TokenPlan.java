@@ -20,6 +20,8 @@ import java.util.Optional;
 ///
 /// - **A token that someone else holds is never changed:** one with a publication of another key, or one that is full
 ///   of the initial members of another cluster, which may run.
+/// - **After a restore without a command, the token passes to the successor,** whatever still runs at the old
+///   addresses. A member of the superseded cluster never writes there again.
 /// - **Any other token is claimed, unless it is full.** No cluster can have formed on it, and one could at any time.
 /// - **Without a leader, a member replaces no publication,** because its list may be older. It may write a missing
 ///   one, and recreate a lost token: a full token only keeps machines from bootstrapping, addresses are only hints,
@@ -76,6 +78,12 @@ record TokenPlan(OwnCluster own, TokenState state, String token) {
     }
 
     private Optional<TokenFailure> otherHolder() {
+        if (own.history() != 0 && state.bars(own.history())) {
+            return forbidden("a restore has superseded this cluster, and the token leads to its successor");
+        }
+        if (isSuccessor()) {
+            return Optional.empty();
+        }
         if (state.published().isPresent()) {
             PublishedCluster published = state.published().get();
             boolean sameId = published.clusterId() == own.clusterId();
@@ -96,6 +104,10 @@ record TokenPlan(OwnCluster own, TokenState state, String token) {
         return own.publication(1).descendsFrom(initial.get())
                 ? Optional.empty()
                 : bootstrapped(initial.get().clusterId());
+    }
+
+    private boolean isSuccessor() {
+        return state.passesTo(own.history(), own.credential().key());
     }
 
     private boolean mayClaim() {
@@ -140,6 +152,7 @@ record TokenPlan(OwnCluster own, TokenState state, String token) {
                     // A restored cluster or a forced start has the credential, even while the original runs.
                     case PublisherStep.Publish _, PublisherStep.Claim _ ->
                         state.published()
+                                .filter(_ -> !isSuccessor())
                                 .filter(other -> other.clusterId() != own.clusterId() || !own.isIn(other.members()))
                                 .map(PublishedCluster::members)
                                 .orElse(List.of());

@@ -53,6 +53,7 @@ record TokenRound(Member member, Setup setup, EventLoop loop) {
         AddressStatus address = member.addresses();
         return new OwnCluster(
                 member.clusterId(),
+                member.history(),
                 member.members(),
                 member.targetSize(),
                 new TokenCredential(member.cluster().tokenCredential()),
@@ -95,31 +96,31 @@ record TokenRound(Member member, Setup setup, EventLoop loop) {
                 : setup.probe().apply(rivals);
         return then(probed, probes -> {
             require(plan.objection(step, probes));
-            return write(step, plan.state(), plan.own().credential());
+            return write(step, plan.state(), plan.own());
         });
     }
 
-    private CompletableFuture<Void> write(PublisherStep step, TokenState state, TokenCredential credential) {
+    private CompletableFuture<Void> write(PublisherStep step, TokenState state, OwnCluster own) {
         TokenService service = setup.service();
         return switch (step) {
             case PublisherStep.Done _ -> CompletableFuture.completedFuture(null);
             case PublisherStep.Report(TokenFailure failure) -> CompletableFuture.failedFuture(failure);
             case PublisherStep.Publish publish ->
-                service.replace(state.publication(), credential.sign(publish.cluster()))
+                service.replace(state.publication(), own.sign(publish.cluster().lines()))
                         .thenRun(() -> LOG.info(
                                 "discovery: published the members' addresses {} at the token",
                                 publish.cluster().peerUrls()));
             case PublisherStep.Announce announce ->
                 service.replace(
                                 state.moved(),
-                                credential.sign(announce.announcements().lines()))
+                                own.credential().sign(announce.announcements().lines()))
                         .thenRun(() -> LOG.info(
                                 "discovery: the token now has the announced addresses {}",
                                 announce.announcements().members().stream()
                                         .map(MemberInfo::peerUrls)
                                         .toList()));
             case PublisherStep.Claim(TokenClaim claim) -> {
-                String text = credential.sign(claim.lines());
+                String text = own.sign(claim.lines());
                 require(new PublicationRules(state).claim(text));
                 yield service.claim(text)
                         .thenCompose(done ->

@@ -208,7 +208,7 @@ class SpareReadinessTest {
         private Vitals vitals(Server server) {
             List<Long> connected =
                     voters.stream().filter(id -> id != server.unreached).toList();
-            var resilience = new Resilience(List.of(), true, server.leader, List.copyOf(voters), true);
+            var resilience = new Resilience(List.of(), true, server.leader, List.copyOf(voters), true, false);
             return new Vitals(
                     0,
                     connected,

@@ -281,6 +281,8 @@ final class SimulatedDiscovery {
             return rules.publish(text);
         } else if (key.equals(TokenKey.MOVED)) {
             return rules.announce(text);
+        } else if (key.equals(TokenKey.HEARTBEAT)) {
+            return rules.heartbeat(text);
         }
         return key.isRegistration()
                 ? hold()
@@ -297,7 +299,7 @@ final class SimulatedDiscovery {
     private void written(TokenValue value) {
         world.tell("the token's key " + value.key().name() + " becomes "
                 + value.text()
-                        .replaceAll("(?m)^(format|key|signature)=.*\n?", "")
+                        .replaceAll("(?m)^(format|key|replaces|signature)=.*\n?", "")
                         .replace('\n', ' '));
         if (seized && !value.key().isRegistration()) {
             world.found("a member overwrites " + value.key().name() + " at the token of another cluster");

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.heartbeat.ClusterHeartbeat;
+import io.muster.common.heartbeat.SignedHeartbeat;
+import io.muster.common.secret.SigningKey;
 import io.muster.common.tls.TlsRefusal;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.MemberInfo;
@@ -22,6 +25,8 @@ import io.muster.member.token.TokenKey;
 import io.muster.member.token.TokenState;
 import io.muster.member.token.TokenValue;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +41,7 @@ class TokenPlanTest {
     private static final InitialCluster STRANGERS =
             InitialCluster.parse("x=http://x:1,y=http://y:1,z=http://z:1", TOKEN);
     private static final long ID = INITIAL.clusterId();
+    private static final long HISTORY = 11;
     private static final MemberInfo A = INITIAL.members().getFirst();
     private static final List<MemberInfo> SUCCESSORS = List.of(at(1, "d"), at(2, "e"), at(3, "f"));
     private static final TokenState LOST = TokenState.of(List.of());
@@ -178,6 +184,47 @@ class TokenPlanTest {
         assertEquals(List.of("http://a3:1"), new TokenPlan(movedTo("a2"), state, TOKEN).hints());
     }
 
+    @Test
+    void supersededClusterLeavesTheTokenToItsSuccessor() {
+        TokenState state = token(INITIAL.members(), published(OWN, ID, SUCCESSORS), heartbeat(12, HISTORY, OWN));
+
+        assertEquals(Kind.FORBIDDEN, reported(own(LEADER, INITIAL.members()), state));
+        assertEquals(List.of(), new TokenPlan(own(LEADER, INITIAL.members()), state, TOKEN).hints());
+    }
+
+    @Test
+    void successorPublishesWhateverRunsAtTheOldAddressesAndEvenWithANewCredential() {
+        for (TokenCredential old : List.of(OWN, OTHER)) {
+            TokenState state =
+                    token(INITIAL.members(), published(old, ID, INITIAL.members()), heartbeat(HISTORY, 10, OWN));
+            var plan = new TokenPlan(own(LEADER, SUCCESSORS), state, TOKEN);
+
+            var step = assertInstanceOf(PublisherStep.Publish.class, plan.next());
+            assertEquals(List.of(), plan.rivals(step));
+            assertEquals(
+                    Optional.empty(),
+                    new PublicationRules(state)
+                            .publish(plan.own().sign(step.cluster().lines())));
+        }
+    }
+
+    private static TokenValue heartbeat(long history, long superseded, TokenCredential signer) {
+        var heartbeat = new ClusterHeartbeat(
+                ID,
+                history,
+                1,
+                Duration.ofMinutes(1),
+                true,
+                Instant.EPOCH,
+                1,
+                3,
+                List.of(),
+                List.of(superseded),
+                List.of());
+        return new TokenValue(
+                TokenKey.HEARTBEAT, SignedHeartbeat.write(heartbeat, "", List.of(new SigningKey(signer.text()))), 10);
+    }
+
     private static MemberInfo at(long id, String host) {
         return new MemberInfo(id, host, List.of("http://" + host + ":1"), List.of());
     }
@@ -187,11 +234,11 @@ class TokenPlanTest {
     }
 
     private static OwnCluster own(OwnCluster.Role role, List<MemberInfo> members) {
-        return new OwnCluster(ID, members, 3, OWN, role, members.getFirst(), false);
+        return new OwnCluster(ID, HISTORY, members, 3, OWN, role, members.getFirst(), false);
     }
 
     private static OwnCluster movedTo(String host) {
-        return new OwnCluster(ID, INITIAL.members(), 3, OWN, LEADERLESS, moved(host), true);
+        return new OwnCluster(ID, HISTORY, INITIAL.members(), 3, OWN, LEADERLESS, moved(host), true);
     }
 
     private static TokenValue published(TokenCredential credential, long clusterId, List<MemberInfo> members) {

@@ -29,6 +29,8 @@ public enum Feature {
     REPAIR_VOTES(5, "[votes of a member under repair](recovery.md#damaged-files)"),
     PROVISIONAL_VOTER(5, "[confirmation of an added member](recovery.md#confirm-a-new-member)"),
     RETIREMENT(5, "the [termination hook](../machines/lifecycle.md#retire-a-machine)"),
+    /// Members of earlier releases would serve beside a successor.
+    AUTOMATIC_RESTORE(5, "a restore without a command"),
 
     // These concern only one link, so they follow the version that its peer announces, not the cluster's.
     ANNOUNCED_PAUSES(4),

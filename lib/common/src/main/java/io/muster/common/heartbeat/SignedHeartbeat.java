@@ -122,6 +122,11 @@ public final class SignedHeartbeat {
         return false;
     }
 
+    /// Whether it is signed with a key that the heartbeat in this text names.
+    public boolean continues(String before) {
+        return parse(before).filter(found -> isSignedByAny(found.keys)).isPresent();
+    }
+
     /// Whether it was written in place of exactly this text. A service without transactions compares that.
     public boolean replaces(String before) {
         return replaces.equals(digest(before));

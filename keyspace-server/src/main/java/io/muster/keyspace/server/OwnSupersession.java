@@ -1,0 +1,49 @@
+package io.muster.keyspace.server;
+
+import io.muster.common.os.Reason;
+import io.muster.host.process.StartFailure;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.start.StartStep;
+import io.muster.storage.SupersededMark;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+
+/// Keeps a member that has seen its history superseded from starting again, even if no record can be read then.
+final class OwnSupersession {
+    private OwnSupersession() {}
+
+    /// Fails if the member has recorded that, unless its data is to become a new cluster.
+    static void refuseStart(ServerConfig config) throws StartFailure {
+        if (!config.forceNewCluster() && SupersededMark.isSet(config.dataDir())) {
+            throw new StartFailure(StartStep.Refuse.FINAL, List.of(explain(config.dataDir())));
+        }
+    }
+
+    static String explain(Path dataDir) {
+        return "this member stays out: new machines have restored its cluster from the backup. Its data stays in "
+                + dataDir + ", and may have writes that the restored cluster lacks. etcdctl backup list shows those"
+                + " that were uploaded, and etcdctl backup --data-dir " + dataDir
+                + " --backup-dir COPY saves all of them. To join the restored cluster, move that directory away";
+    }
+
+    /// A failure is only logged, because the next start reads the records again.
+    static void record(Path dataDir) {
+        try {
+            SupersededMark.save(dataDir);
+        } catch (IOException e) {
+            LoggerFactory.getLogger(KeyspaceServer.class)
+                    .warn("cannot record the succession in {}: {}", dataDir, Reason.of(e));
+        }
+    }
+
+    /// Call once a forced start has made the member's data a new cluster.
+    static void forget(Path dataDir) throws StartFailure {
+        try {
+            SupersededMark.clear(dataDir);
+        } catch (IOException e) {
+            throw new StartFailure("cannot delete " + Reason.of(SupersededMark.file(dataDir), e), e);
+        }
+    }
+}
