@@ -140,7 +140,8 @@ final class ClusterLock {
                         health.wasRefusedByTls(member)));
             }
         }
-        return new Quorum(members);
+        String target = answer.header(MembersJson.TARGET_SIZE_HEADER);
+        return new Quorum(members, target.matches("[0-9]{1,9}") ? Integer.parseInt(target) : members.size());
     }
 
     /// Whether other members reach it at an address of this machine.

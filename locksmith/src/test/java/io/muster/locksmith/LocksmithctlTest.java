@@ -143,6 +143,21 @@ class LocksmithctlTest {
     }
 
     @Test
+    void oneOfTwoVotersWaitsWhileTheThirdPlaceIsVacant() {
+        try (FaultProxy other = FaultProxy.start()) {
+            other.answer("GET /health", 200, "{\"health\":\"true\"}");
+            other.answer("GET /v2/stats/self", 200, "{\"id\":\"2\"}");
+            member.answer("GET /v2/stats/self", 200, "{\"id\":\"1\"}");
+            String members = """
+                    {"members":[{"id":"1","name":"m0","peerURLs":[],"clientURLs":["%s"]},
+                    {"id":"2","name":"two","peerURLs":[],"clientURLs":["%s"]}]}""".formatted(member.url(), other.url());
+            member.answer("GET /v2/members", 200, members, Map.of("X-Muster-Target-Size", "3"));
+            Told told = run("lock");
+            assertTrue(told.errors().startsWith("Error locking: the keyspace has 2 of its 3 members"), told.errors());
+        }
+    }
+
+    @Test
     void learnerThatIsDownBlocksNoReboot() {
         String members = """
                 {"members":[{"id":"1","name":"one","peerURLs":[],"clientURLs":["%s"]},

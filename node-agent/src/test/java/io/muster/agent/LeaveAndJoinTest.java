@@ -245,6 +245,8 @@ class LeaveAndJoinTest {
         assertPrinted("voters: 2, target size: 3");
         String lock = send(second, "GET", LOCK + "?quorum=true", "").body();
         assertFalse(lock.contains("machine-"), lock);
+        assertEquals(
+                List.of("3"), send(second, "GET", "/v2/members", "").headers().allValues("X-Muster-Target-Size"));
         assertFalse(runsFleet(first));
         first.start();
         assertFalse(first.isRunning());

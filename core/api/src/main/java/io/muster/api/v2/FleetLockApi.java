@@ -171,15 +171,17 @@ final class FleetLockApi {
     }
 
     private Quorum quorum(List<MemberInfo> members, Set<Long> here) {
-        return new Quorum(members.stream()
-                .filter(each -> !each.learner())
-                .map(each -> new Quorum.Member(
-                        each.hexId(),
-                        each.name().isEmpty() ? each.hexId() : each.name(),
-                        each.id() == member.id() || member.isConnected(each.id()),
-                        here.contains(each.id()),
-                        member.caller(each.id()).refusal().isPresent()))
-                .toList());
+        return new Quorum(
+                members.stream()
+                        .filter(each -> !each.learner())
+                        .map(each -> new Quorum.Member(
+                                each.hexId(),
+                                each.name().isEmpty() ? each.hexId() : each.name(),
+                                each.id() == member.id() || member.isConnected(each.id()),
+                                here.contains(each.id()),
+                                member.caller(each.id()).refusal().isPresent()))
+                        .toList(),
+                member.targetSize());
     }
 
     private static void respond(Context context, LockOutcome outcome) {

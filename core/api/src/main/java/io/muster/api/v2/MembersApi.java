@@ -73,6 +73,9 @@ final class MembersApi {
         if (!learners.isEmpty()) {
             context.header(MembersJson.LEARNERS_HEADER, String.join(",", learners));
         }
+        if (member.targetSize() > members.size() - learners.size()) {
+            context.header(MembersJson.TARGET_SIZE_HEADER, Integer.toString(member.targetSize()));
+        }
         context.header(ApiUse.HEADER, UsedApis.of(member, emulation.get()).write());
         json(context, MembersJson.write(members));
     }

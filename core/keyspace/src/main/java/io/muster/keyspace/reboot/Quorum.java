@@ -7,7 +7,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Whether the keyspace goes on when one more machine reboots.
-public record Quorum(List<Member> members) {
+///
+/// @param targetSize the number of voters that the cluster is meant to have
+public record Quorum(List<Member> members, int targetSize) {
     /// A member of the keyspace.
     ///
     /// @param isHere whether it runs on the machine that wants to reboot
@@ -25,6 +27,10 @@ public record Quorum(List<Member> members) {
 
     public Quorum {
         members = List.copyOf(members);
+    }
+
+    public Quorum(List<Member> members) {
+        this(members, members.size());
     }
 
     /// The ids of the members on the machine that wants to reboot.
@@ -60,6 +66,12 @@ public record Quorum(List<Member> members) {
                     + (refused
                             ? "down or cut off by TLS: etcdctl doctor names the cause, such as a wrong clock"
                             : "down: wait for it, start it, or remove it from the cluster"));
+        }
+        // A cluster that is meant to have one or two voters must reboot without a quorum.
+        if (own > 0 && members.size() == 2 && targetSize > 2) {
+            return Optional.of(
+                    "the keyspace has 2 of its " + targetSize
+                            + " members, and needs both: wait until another one votes, or see etcdctl doctor to keep this size");
         }
         int needed = members.size() / 2 + 1;
         return !awaited.isEmpty() && own > 0 && left - own < needed

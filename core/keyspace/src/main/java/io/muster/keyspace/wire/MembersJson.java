@@ -12,6 +12,9 @@ public final class MembersJson {
     /// The response header with the IDs of the learners, if there are any. The body, like etcd's, does not mark them.
     public static final String LEARNERS_HEADER = "x-muster-learners";
 
+    /// The response header with the target size, while the cluster has fewer voters.
+    public static final String TARGET_SIZE_HEADER = "x-muster-target-size";
+
     private MembersJson() {}
 
     /// The whole list, including its newline.

@@ -75,6 +75,18 @@ class QuorumTest {
     }
 
     @Test
+    void aVoterWaitsForTheSuccessorOfARetiredOne() {
+        var two = List.of(new Quorum.Member("1", "one", true, false), new Quorum.Member("2", "two", true, false));
+
+        assertEquals(
+                Optional.of(
+                        "the keyspace has 2 of its 3 members, and needs both: wait until another one votes, or see etcdctl doctor to keep this size"),
+                new Quorum(two, 3).objection(Set.of(), "one", Map.of()));
+        assertEquals(Optional.empty(), new Quorum(two, 3).objection(Set.of(), "worker", Map.of()));
+        assertEquals(Optional.empty(), new Quorum(two, 2).objection(Set.of(), "one", Map.of()));
+    }
+
+    @Test
     void advisesNoRemovalOfAMemberThatTlsCutsOff() {
         var quorum = new Quorum(List.of(new Quorum.Member("1", "one", false, false, true)));
 
