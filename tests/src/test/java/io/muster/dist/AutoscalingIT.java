@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +34,7 @@ class AutoscalingIT extends OnSystemdMachines {
         List<Container> initial = SystemdMachines.bootAll(SIZE, number -> machines.boot(number, userData));
         IntStream.rangeClosed(1, SIZE).forEach(number -> booted.put(number, initial.get(number - 1)));
         IntStream.rangeClosed(1, SIZE).forEach(this::awaitReady);
-        var writes = BalancedWrites.start(workstation, haproxy, balancerConfiguration());
+        var writes = BalancedWrites.start(workstation, haproxy, machines, MACHINES);
 
         // A successor that waited for the page's ten minutes would not be ready in time.
         int first = writes.awaitNext();
@@ -82,13 +81,6 @@ class AutoscalingIT extends OnSystemdMachines {
     private void retire(int number) {
         machine(number).shell(page.blockStarting("node-agent retire"));
         machine(number).kill();
-    }
-
-    private String balancerConfiguration() {
-        return page.blockStarting("defaults").replaceAll("(?m)^ +server .*\n", "")
-                + IntStream.rangeClosed(1, MACHINES)
-                        .mapToObj(number -> "    server m%d %s:2379\n".formatted(number, machines.address(number)))
-                        .collect(Collectors.joining());
     }
 
     private Container machine(int number) {

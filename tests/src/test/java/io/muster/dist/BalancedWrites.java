@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,7 +48,15 @@ final class BalancedWrites {
     }
 
     /// Returns once both APIs have acknowledged a write.
-    static BalancedWrites start(Workstation workstation, Path haproxy, String configuration) {
+    ///
+    /// @param count the balancer has the machines from 1 to this, whether they exist or not
+    static BalancedWrites start(Workstation workstation, Path haproxy, SystemdMachines machines, int count) {
+        var page =
+                new MarkdownPage(Path.of(System.getProperty("muster.sources", ".."), "docs/machines/autoscaling.md"));
+        String configuration = page.blockStarting("defaults").replaceAll("(?m)^ +server .*\n", "")
+                + IntStream.rangeClosed(1, count)
+                        .mapToObj(number -> "    server m%d %s:2379\n".formatted(number, machines.address(number)))
+                        .collect(Collectors.joining());
         Container host = workstation.host;
         install(host, haproxy);
         host.write(Map.of("/root/haproxy.cfg", configuration));
@@ -86,6 +95,12 @@ final class BalancedWrites {
         return Integer.parseInt(host.shell(count));
     }
 
+    /// Waits until the acknowledged writes span this time.
+    void awaitFor(Duration span) {
+        long first = acknowledged().getFirst().millis();
+        host.await("the writes", () -> acknowledged().getLast().millis(), last -> last - first >= span.toMillis());
+    }
+
     /// The longest time between two acknowledged writes, from the write with this number on.
     Duration longestPauseSince(int first) {
         awaitNext();
@@ -103,6 +118,21 @@ final class BalancedWrites {
 
     /// Ends the writes, and reads all acknowledged ones through the balancer.
     void assertNoWriteIsLost() {
+        assertEquals(List.of(), lostWrites());
+    }
+
+    /// The same, but tolerates and counts the loss of writes that were acknowledged within a period.
+    int assertNoWriteIsLostExcept(Instant from, Instant to) {
+        List<Write> lost = lostWrites();
+        assertEquals(
+                List.of(),
+                lost.stream()
+                        .filter(write -> write.millis() < from.toEpochMilli() || write.millis() > to.toEpochMilli())
+                        .toList());
+        return lost.size();
+    }
+
+    private List<Write> lostWrites() {
         awaitNext();
         host.shell("touch /tmp/enough");
         host.await("ls /tmp/stopped", "/tmp/stopped"::equals);
@@ -110,13 +140,9 @@ final class BalancedWrites {
         String stored = host.shell(read + "/v2/keys/written?quorum=true")
                 + host.shell(read + "/v3/kv/range -d '{\"key\":\"AA==\",\"range_end\":\"AA==\"}'");
         Set<String> strings = Pattern.compile("\"").splitAsStream(stored).collect(Collectors.toSet());
-
-        assertEquals(
-                List.of(),
-                acknowledged().stream()
-                        .map(Write::key)
-                        .filter(key -> !strings.contains(key))
-                        .toList());
+        return acknowledged().stream()
+                .filter(write -> !strings.contains(write.key()))
+                .toList();
     }
 
     private List<Write> acknowledged() {

@@ -7,6 +7,7 @@ import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.RestartPolicy;
 import io.muster.testing.TestJvm;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,10 +24,13 @@ final class SystemdMachines implements AutoCloseable {
     private static final String SYSTEMD = "/lib/systemd/systemd";
 
     static final String JAVA_OPTS = "MUSTER_JAVA_OPTS";
+    static final String SHARED = "/srv/shared";
 
     private final DebianRootFs system;
     private final PrivateNetwork network;
     private final List<Container> containers = new CopyOnWriteArrayList<>();
+    private final List<Bind> binds =
+            new CopyOnWriteArrayList<>(List.of(Bind.parse("/sys/fs/cgroup:/sys/fs/cgroup:rw")));
 
     SystemdMachines(DebianRootFs system) throws IOException {
         this.system = system;
@@ -53,6 +57,11 @@ final class SystemdMachines implements AutoCloseable {
     /// The URL of a new token of this size.
     String newToken(String base, int size) {
         return discovery().shell("curl -fsS '" + base + "/new?size=" + size + "'");
+    }
+
+    /// Mounts a directory of the host at [#SHARED] on the machines that boot from now on.
+    void share(Path directory) {
+        binds.add(Bind.parse(directory + ":" + SHARED + ":ro"));
     }
 
     /// The IPv4 address of a machine.
@@ -173,7 +182,7 @@ final class SystemdMachines implements AutoCloseable {
 
     /// Lets systemd be PID 1, with cgroups v1 or v2. It manages only the subtree of its own container, so machines of
     /// different test JVMs do not interfere.
-    private static void allowSystemd(CreateContainerCmd command) {
+    private void allowSystemd(CreateContainerCmd command) {
         Objects.requireNonNull(command.withStopSignal("SIGRTMIN+3").getHostConfig())
                 .withCapAdd(
                         Capability.SYS_ADMIN,
@@ -184,7 +193,7 @@ final class SystemdMachines implements AutoCloseable {
                 .withSecurityOpts(List.of("seccomp=unconfined", "apparmor=unconfined"))
                 .withCgroupnsMode("host")
                 .withTmpFs(Map.of("/run", "exec", "/run/lock", ""))
-                .withBinds(Bind.parse("/sys/fs/cgroup:/sys/fs/cgroup:rw"));
+                .withBinds(binds);
     }
 
     private GenericContainer<?> container(String image, int number) {

@@ -40,6 +40,7 @@ public final class S3Server implements AutoCloseable {
                 "-volume.max=64",
                 "-volume.minFreeSpace=0",
                 "-s3",
+                "-s3.localSocket=" + socket(),
                 "-s3.config=" + users,
                 "-s3.port.iceberg=0"));
         int next = port;
@@ -53,6 +54,15 @@ public final class S3Server implements AutoCloseable {
     /// The value of `--backup-url`.
     public String url(String prefix) {
         return "s3://backups/" + prefix + "?endpoint=http://127.0.0.1:" + port;
+    }
+
+    public int port() {
+        return port;
+    }
+
+    /// The same service on a Unix socket, for containers.
+    public Path socket() {
+        return directory.resolve("s3.sock");
     }
 
     public String secret() {
