@@ -1,6 +1,8 @@
 package io.muster.member;
 
 import io.muster.host.loop.Scheduler;
+import io.muster.keyspace.Command;
+import io.muster.keyspace.Failure;
 import io.muster.member.replica.AppliedState;
 import io.muster.storage.BackupFile;
 import io.muster.storage.LogRecord;
@@ -50,6 +52,13 @@ public final class CommittedLog implements AutoCloseable {
     /// @param through an entry that is applied
     public List<LogRecord.Entry> read(long from, long through, int maxBytes) throws IOException {
         return parts.storage.log().read(from, through, maxBytes);
+    }
+
+    /// Commits an entry that changes nothing. The result tells whether that succeeded.
+    public CompletableFuture<Boolean> writeEmptyEntry() {
+        return parts.keyspace
+                .propose(new Command.Expire())
+                .handle((outcome, fault) -> fault == null && !(outcome instanceof Failure));
     }
 
     /// Lets the member prune the entries before this one.

@@ -8,7 +8,7 @@ import java.util.List;
 
 /// A snapshot, and the changes that follow it without a gap. They overlap where two members have uploaded at once.
 public record Chain(Full snapshot, List<Changes> changes) {
-    /// Selects from all changes of a timeline, in ascending order.
+    /// Selects from all changes of a [Branch], in ascending order.
     public static Chain from(Full snapshot, List<Changes> all) {
         List<Changes> linked = new ArrayList<>();
         long end = snapshot.index();

@@ -3,6 +3,7 @@ package io.muster.backup.format;
 import io.muster.common.tls.Digests;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -14,7 +15,9 @@ import java.util.Arrays;
 /// What surrounds the content of a head, of changes and of a snapshot's label: the format number and the object's
 /// name before it, and a SHA-256 after it.
 final class Envelope {
-    private static final int FORMAT = 1;
+    static final int FIRST_FORMAT = 1;
+    static final int FORMAT = 2;
+
     private static final int HASH_BYTES = 32;
 
     interface Content {
@@ -23,10 +26,20 @@ final class Envelope {
 
     private Envelope() {}
 
+    static byte[] bytes(int format, String name, Content content) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        write(format, name, content, bytes);
+        return bytes.toByteArray();
+    }
+
     static void write(String name, Content content, OutputStream to) throws IOException {
+        write(FORMAT, name, content, to);
+    }
+
+    static void write(int format, String name, Content content, OutputStream to) throws IOException {
         MessageDigest digest = Digests.sha256();
         var out = new DataOutputStream(new BufferedOutputStream(new DigestOutputStream(to, digest)));
-        out.writeInt(FORMAT);
+        out.writeInt(format);
         out.writeUTF(name);
         content.writeTo(out);
         out.flush();
@@ -43,9 +56,9 @@ final class Envelope {
         }
         var in = new DataInputStream(new ByteArrayInputStream(bytes, 0, length));
         int format = in.readInt();
-        if (format != FORMAT) {
-            throw new IOException("the object " + name + " has format " + format + ", but this version reads format "
-                    + FORMAT + "; use the version that wrote it");
+        if (format < FIRST_FORMAT || format > FORMAT) {
+            throw new IOException("the object " + name + " has format " + format + ", but this version reads formats "
+                    + FIRST_FORMAT + " to " + FORMAT + "; use the version that wrote it");
         }
         String original = in.readUTF();
         if (!original.equals(name)) {

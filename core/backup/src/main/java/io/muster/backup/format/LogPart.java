@@ -6,8 +6,10 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// The content of a [BackupObject.Changes]: consecutive committed entries.
 ///
@@ -37,6 +39,13 @@ public record LogPart(List<Operation> entries, Optional<StateCheck> check) {
             out.writeLong(check.get().revision());
             out.writeLong(check.get().v3Digest());
         }
+    }
+
+    boolean hasEntriesOf(LogPart other) {
+        return entries.size() == other.entries.size()
+                && IntStream.range(0, entries.size())
+                        .allMatch(i -> Arrays.equals(
+                                entries.get(i).encoded(), other.entries.get(i).encoded()));
     }
 
     /// The number of entries before the final ones that are later than a time.

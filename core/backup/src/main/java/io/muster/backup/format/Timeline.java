@@ -21,14 +21,16 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads and writes the objects of one timeline.
+/// Reads and writes the objects in a timeline's folder, whichever [Branch] they belong to.
 public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key) {
-    private static final int MAX_HEAD_BYTES = 4096;
+    // That of the object which stops 0.3.0. Listings end before it.
+    private static final long STOP_INDEX = Long.MAX_VALUE - 1;
     private static final Comparator<BackupObject> ORDER =
             Comparator.comparingLong(BackupObject::index).thenComparing(BackupObject::time);
 
@@ -37,22 +39,20 @@ public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key
         return key.map(BackupKey::id).orElse("");
     }
 
-    /// Reads the head, which is never encrypted.
+    public HeadFolder heads() {
+        return new HeadFolder(store, id);
+    }
+
+    /// Reads the newest head.
     ///
     /// @throws DamagedObject also if there is none
     public Head head() throws IOException {
-        var bytes = new ByteArrayOutputStream();
-        get(headName(), in -> bytes.write(in.readNBytes(MAX_HEAD_BYTES)));
-        return Head.read(Envelope.open(headName(), bytes.toByteArray()));
+        return heads().newest();
     }
 
-    /// The head, unless it is missing or damaged.
+    /// The newest head, unless it is missing or damaged.
     public Optional<Head> soundHead() throws IOException {
-        try {
-            return Optional.of(head());
-        } catch (DamagedObject e) {
-            return Optional.empty();
-        }
+        return heads().latest().head();
     }
 
     /// Fails if the timeline is encrypted with a key that is not the given one.
@@ -75,26 +75,93 @@ public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key
 
     /// Oldest first.
     public List<Full> snapshots() throws IOException {
-        return list(BackupObject.SNAPSHOTS, 0, Full.class);
+        return snapshotsAfter(-1);
+    }
+
+    public List<Full> snapshotsAfter(long index) throws IOException {
+        return list(BackupObject.SNAPSHOTS, index + 1, STOP_INDEX, Full.class);
     }
 
     /// Those with entries after an index, oldest first.
     public List<Changes> changesAfter(long index) throws IOException {
-        return list(BackupObject.CHANGES, index + 1, Changes.class);
+        return changesBetween(index, STOP_INDEX);
+    }
+
+    /// Those that end between two indexes, exclusive.
+    public List<Changes> changesBetween(long after, long before) throws IOException {
+        return list(BackupObject.CHANGES, after + 1, before, Changes.class);
+    }
+
+    /// The logs in the folder; one, unless it has forked.
+    public List<Branch> branches() throws IOException {
+        return branchesAfter(-1);
+    }
+
+    /// The same, from only the objects with entries after an index.
+    public List<Branch> branchesAfter(long index) throws IOException {
+        // In this order, what a running cluster adds meanwhile leaves no apparent gap.
+        return BranchSorter.sort(this, soundHead(), snapshotsAfter(index), changesAfter(index));
+    }
+
+    /// Whether these objects are from several logs.
+    public boolean areForked(List<Full> snapshots, List<Changes> changes) throws IOException {
+        return BranchSorter.sort(this, Optional.empty(), snapshots, changes).size() > 1;
+    }
+
+    /// Reads one of the entries of an object. Empty if that is damaged, or if the key is not set.
+    public Optional<LogPoint> pointIn(Changes object, long index) throws IOException {
+        if (object.encrypted() && key.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            LogPart part = new Timeline(store, id, key.filter(_ -> object.encrypted())).read(object);
+            return Optional.of(LogPoint.of(index, part.entries().get((int) (index - object.first()))));
+        } catch (DamagedObject e) {
+            return Optional.empty();
+        }
+    }
+
+    /// Whether the folder has no head, snapshot or changes.
+    public boolean isUnused() throws IOException {
+        return heads().isEmpty() && snapshots().isEmpty() && changesAfter(0).isEmpty();
+    }
+
+    /// Writes the first head.
+    public void begin(Head head) throws IOException {
+        if (head.isAppendOnly()) {
+            heads().putMarker();
+        }
+        put(head);
+    }
+
+    /// Continues a timeline of format 1 with a head of format 2.
+    public void upgrade(Head head) throws IOException {
+        // 0.3.0 does not see the objects that follow. It takes this one for the last changes, and fails on its format.
+        Changes stop = new Changes(STOP_INDEX, Instant.EPOCH, 1, key.isPresent(), 0);
+        upload(stop, out -> Envelope.write(name(stop), _ -> {}, out), _ -> true);
+        put(head);
+        try {
+            heads().putMarker();
+        } catch (IOException e) {
+            // The target may not replace objects. The marker would only make 0.3.0 fail earlier.
+        }
     }
 
     public void put(Head head) throws IOException {
-        store.put(headName(), out -> Envelope.write(headName(), head::writeTo, out));
+        heads().put(head);
     }
 
+    /// Uploads changes, unless the target keeps an object with this name and the same entries.
     public void put(Changes object, LogPart part) throws IOException {
-        upload(object, out -> Envelope.write(name(object), part::writeTo, out));
+        upload(object, out -> Envelope.write(formatOf(object), name(object), part::writeTo, out), _ -> read(object)
+                .hasEntriesOf(part));
     }
 
     /// Uploads a snapshot in etcd's format.
     public void put(Full object, AppliedState state, String origin, BoltSnapshot.Observer progress) throws IOException {
         var label = new ByteArrayOutputStream();
         Envelope.write(
+                formatOf(object),
                 name(object),
                 out -> {
                     out.writeLong(state.mark().index());
@@ -102,7 +169,11 @@ public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key
                 },
                 label);
         BoltExport export = BoltExport.of(state.content(), origin).forReplay(label.toByteArray());
-        upload(object, out -> StoreBytes.copy(to -> export.write(progress.of("uploading", 0, to)), out));
+        // In format 2, the name identifies the state. An object never appears in part.
+        upload(
+                object,
+                out -> StoreBytes.copy(to -> export.write(progress.of("uploading", 0, to)), out),
+                size -> object.point().isKnown() && size > 0);
     }
 
     public LogPart read(Changes object) throws IOException {
@@ -134,7 +205,10 @@ public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key
     /// Deletes the changes that end before an index.
     public void deleteChangesBefore(long index) throws IOException {
         store.list(
-                id + "/" + BackupObject.CHANGES, BackupObject.sortKey(0), BackupObject.sortKey(index), (name, size) -> {
+                id.folder() + "/" + BackupObject.CHANGES,
+                BackupObject.sortKey(0),
+                BackupObject.sortKey(index),
+                (name, size) -> {
                     if (BackupObject.parse(name, size).orElse(null) instanceof Changes changes) {
                         store.delete(name(changes));
                     }
@@ -146,23 +220,24 @@ public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key
             delete(snapshot);
         }
         deleteChangesBefore(Long.MAX_VALUE);
-        store.delete(headName());
+        heads().deleteAll();
     }
 
     public String name(BackupObject object) {
-        return id + "/" + object.name();
+        return id.folder() + "/" + object.name();
     }
 
-    private String headName() {
-        return id + "/head";
+    private static int formatOf(BackupObject object) {
+        return object.point().isKnown() ? Envelope.FORMAT : Envelope.FIRST_FORMAT;
     }
 
-    private <T extends BackupObject> List<T> list(String folder, long from, Class<T> kind) throws IOException {
+    private <T extends BackupObject> List<T> list(String folder, long from, long before, Class<T> kind)
+            throws IOException {
         List<T> found = new ArrayList<>();
         store.list(
-                id + "/" + folder,
+                id.folder() + "/" + folder,
                 BackupObject.sortKey(from),
-                BackupObject.sortKey(Long.MAX_VALUE),
+                BackupObject.sortKey(before),
                 (name, size) -> BackupObject.parse(name, size)
                         .filter(kind::isInstance)
                         .map(kind::cast)
@@ -171,8 +246,9 @@ public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key
         return found;
     }
 
-    private void upload(BackupObject object, SnapshotContent content) throws IOException {
-        store.put(name(object), key.isEmpty() ? content : out -> OpenPgp.encrypt(key.get(), content, out));
+    private void upload(BackupObject object, SnapshotContent content, AppendOnly.Comparison same) throws IOException {
+        AppendOnly.put(
+                store, name(object), key.isEmpty() ? content : out -> OpenPgp.encrypt(key.get(), content, out), same);
     }
 
     private void download(BackupObject object, ByteSink to) throws IOException {

@@ -26,11 +26,12 @@ public record Catalog(List<Inventory> timelines) {
     public static Catalog read(ObjectStore store, Optional<BackupKey> key, String only) throws IOException {
         List<Inventory> found = new ArrayList<>();
         for (TimelineId id : TimelineId.in(store)) {
-            if (only.isEmpty() || only.equals(id.toString())) {
-                found.add(Inventory.of(new Timeline(store, id, key)));
+            if (only.isEmpty() || only.equals(id.toString()) || only.startsWith(id + ".")) {
+                found.addAll(Inventory.allOf(new Timeline(store, id, key)));
             }
         }
-        found.removeIf(Inventory::isEmpty);
+        found.removeIf(each ->
+                each.isEmpty() || (only.contains(".") && !only.equals(each.id().toString())));
         if (found.isEmpty()) {
             throw new IOException(
                     only.isEmpty()
@@ -78,6 +79,9 @@ public record Catalog(List<Inventory> timelines) {
 
     // A cluster that has replaced a lost one without a restore is newer too, but empty.
     private static boolean continues(Inventory later, Inventory earlier) {
+        if (!later.id().branch().isEmpty() || !earlier.id().branch().isEmpty()) {
+            return false;
+        }
         if (later.id().sharesHistoryWith(earlier.id())) {
             return later.start().plus(OVERLAP).isAfter(earlier.end());
         }

@@ -31,9 +31,15 @@ public record Inventory(Timeline timeline, Optional<Head> head, List<Full> snaps
             long bytes,
             Optional<String> gap) {}
 
-    static Inventory of(Timeline timeline) throws IOException {
-        // In this order, what a running cluster adds meanwhile leaves no apparent gap.
-        return new Inventory(timeline, timeline.soundHead(), timeline.snapshots(), timeline.changesAfter(0));
+    /// One for each branch of a timeline's folder.
+    static List<Inventory> allOf(Timeline timeline) throws IOException {
+        return timeline.branches().stream()
+                .map(branch -> new Inventory(
+                        new Timeline(timeline.store(), branch.id(), timeline.key()),
+                        branch.head(),
+                        branch.snapshots(),
+                        branch.changes()))
+                .toList();
     }
 
     public TimelineId id() {

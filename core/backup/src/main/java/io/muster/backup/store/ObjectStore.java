@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /// The objects at a backup URL. Names are relative to it, with `/` after a folder. May be used from any thread.
@@ -51,6 +52,18 @@ public interface ObjectStore extends AutoCloseable {
 
     /// Visits the objects in a folder whose names sort between the exclusive bounds, in any order.
     void list(String folder, String after, String before, Visitor visitor) throws IOException;
+
+    /// The first names in a folder that sort after a bound, in ascending order.
+    default List<String> first(String folder, String after, int count) throws IOException {
+        TreeSet<String> names = new TreeSet<>();
+        list(folder, after, "~", (name, _) -> {
+            names.add(name);
+            if (names.size() > count) {
+                names.pollLast();
+            }
+        });
+        return List.copyOf(names);
+    }
 
     /// The top-level folders, without the slash. Some may be empty.
     List<String> folders() throws IOException;

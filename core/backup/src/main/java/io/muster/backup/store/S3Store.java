@@ -88,6 +88,25 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url, ReadRet
     }
 
     @Override
+    public List<String> first(String folder, String after, int count) throws IOException {
+        String prefix = url.prefix() + folder;
+        List<String> names = new ArrayList<>();
+        call("list", () -> {
+            var request = listing(prefix).startAfter(prefix + after).maxKeys(count);
+            ListObjectsV2Response page;
+            do {
+                page = page(request);
+                page.contents().stream()
+                        .map(object -> object.key().substring(prefix.length()))
+                        .filter(name -> name.compareTo(after) > 0)
+                        .limit(count - names.size())
+                        .forEach(names::add);
+            } while (names.size() < count && continues(request, page));
+        });
+        return names;
+    }
+
+    @Override
     public List<String> folders() throws IOException {
         List<String> names = new ArrayList<>();
         call("list", () -> {

@@ -38,7 +38,8 @@ final class Upkeep {
                 return;
             }
         }
-        UpkeepRun run = new UpkeepRun(source, health, timeline, head);
+        long unforked = last != null && last.timeline.equals(timeline.id()) ? last.run.unforkedThrough() : -1;
+        UpkeepRun run = new UpkeepRun(source, health, timeline, head, unforked);
         announced = Optional.of(head.restorable());
         current = new Started(timeline.id(), run, source.host().start("backup-upkeep", () -> perform(run)));
     }
@@ -49,6 +50,20 @@ final class Upkeep {
         return (last != null && last.timeline.equals(timeline.id()))
                 ? last.run.restorable().orElse(head.restorable())
                 : head.restorable();
+    }
+
+    /// Call with each head that the member's log contains.
+    void saw(Timeline timeline, Head head) {
+        Started last = current;
+        if (last != null && last.timeline.equals(timeline.id())) {
+            last.run.advanceTo(head);
+        }
+    }
+
+    /// Whether the last run has found objects of another log in the timeline.
+    boolean hasFoundFork(Timeline timeline) {
+        Started last = current;
+        return last != null && last.timeline.equals(timeline.id()) && last.run.hasFoundFork();
     }
 
     /// Whether [#isRestorable] has changed since the last call.

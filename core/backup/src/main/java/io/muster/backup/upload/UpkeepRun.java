@@ -1,15 +1,18 @@
 package io.muster.backup.upload;
 
 import io.muster.backup.format.BackupObject;
+import io.muster.backup.format.BackupObject.Changes;
 import io.muster.backup.format.BackupObject.Full;
 import io.muster.backup.format.Chain;
 import io.muster.backup.format.Head;
 import io.muster.backup.format.StateCheck;
 import io.muster.backup.format.Timeline;
 import io.muster.backup.upload.BackupHealth.Job;
+import io.muster.common.os.Reason;
 import io.muster.member.replica.AppliedState;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -17,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks that a timeline's newest state has all its objects, deletes expired ones, and uploads a snapshot if one is
-/// due. Changes are uploaded meanwhile.
+/// Checks that a timeline's newest state has all its objects and none of another log, deletes expired ones, and
+/// uploads a snapshot if one is due. Changes are uploaded meanwhile.
 final class UpkeepRun {
     private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackup.class);
     private static final Duration MAX_SNAPSHOT_AGE = Duration.ofDays(1);
@@ -29,12 +32,16 @@ final class UpkeepRun {
     private final BackupSource source;
     private final BackupHealth health;
     private final Timeline timeline;
-    private final Head head;
+    private volatile Head head;
+    private volatile long unforkedThrough;
+    private volatile boolean forked;
     private volatile @Nullable Boolean restorable;
     private volatile boolean cancelled;
     private long reportedNanos;
 
-    UpkeepRun(BackupSource source, BackupHealth health, Timeline timeline, Head head) {
+    /// @param unforkedThrough see [#unforkedThrough]
+    UpkeepRun(BackupSource source, BackupHealth health, Timeline timeline, Head head, long unforkedThrough) {
+        this.unforkedThrough = unforkedThrough;
         this.source = source;
         this.health = health;
         this.timeline = timeline;
@@ -45,6 +52,20 @@ final class UpkeepRun {
     /// Empty while it is unknown.
     Optional<Boolean> restorable() {
         return cancelled ? Optional.empty() : Optional.ofNullable(restorable);
+    }
+
+    boolean hasFoundFork() {
+        return forked;
+    }
+
+    /// Up to this index, the expired objects are known to be from one log.
+    long unforkedThrough() {
+        return unforkedThrough;
+    }
+
+    /// Takes a later head that the member's log contains.
+    void advanceTo(Head later) {
+        head = later;
     }
 
     void cancel() {
@@ -58,11 +79,20 @@ final class UpkeepRun {
     /// Returns false if it must be repeated soon.
     boolean perform() {
         try {
+            long end = head.index();
             List<Full> snapshots = timeline.snapshots();
-            Optional<Chain> newest = completeChain(snapshots);
+            List<Changes> changes = timeline.changesAfter(
+                    snapshots.isEmpty() ? 0 : snapshots.getLast().index() - 1);
+            if (isForked(snapshots, changes)) {
+                // The uploader leaves the timeline, and nothing in it expires.
+                forked = true;
+                return true;
+            }
+            Optional<Chain> newest = completeChain(snapshots, changes, end);
             restorable = newest.isPresent();
             // First, because the target may be full.
             cleanUp(newest.isPresent() ? snapshots : List.of());
+            deleteOldHeads(snapshots);
             if (newest.map(this::isOutdated).orElse(true)) {
                 uploadSnapshot();
                 restorable = true;
@@ -77,13 +107,58 @@ final class UpkeepRun {
         }
     }
 
-    private Optional<Chain> completeChain(List<Full> snapshots) throws IOException {
+    private boolean isForked(List<Full> snapshots, List<Changes> newest) throws IOException {
+        if (timeline.areForked(snapshots.isEmpty() ? snapshots : List.of(snapshots.getLast()), newest)) {
+            return true;
+        }
+        long expired = lastExpired(snapshots).map(Full::index).orElse(-1L);
+        if (expired > unforkedThrough) {
+            List<Full> old =
+                    snapshots.stream().filter(each -> each.index() <= expired).toList();
+            if (timeline.areForked(old, timeline.changesBetween(unforkedThrough, expired + 1))) {
+                return true;
+            }
+            unforkedThrough = expired;
+        }
+        return false;
+    }
+
+    private Optional<Full> lastExpired(List<Full> snapshots) {
+        return snapshots.reversed().stream()
+                .filter(each ->
+                        !source.settings().retention().isZero() && each.time().isBefore(cutoff()))
+                .findFirst();
+    }
+
+    private Instant cutoff() {
+        return source.clock().instant().minus(source.settings().retention());
+    }
+
+    // Nothing needs old heads, and they are small. So it is no fault if the target keeps them.
+    private void deleteOldHeads(List<Full> snapshots) {
+        try {
+            timeline.heads().deleteOld();
+        } catch (IOException refusal) {
+            LOG.debug("cannot delete old heads: {}", Reason.of(refusal));
+            // A retention lock releases the oldest objects first.
+            try {
+                Optional<Full> expired = lastExpired(snapshots);
+                if (expired.isPresent()) {
+                    timeline.heads()
+                            .deleteBefore(expired.get().index(), expired.get().time());
+                }
+            } catch (IOException e) {
+                LOG.debug("cannot delete expired heads: {}", Reason.of(e));
+            }
+        }
+    }
+
+    private Optional<Chain> completeChain(List<Full> snapshots, List<Changes> changes, long end) {
         if (snapshots.isEmpty()) {
             return Optional.empty();
         }
-        Chain chain = Chain.from(
-                snapshots.getLast(), timeline.changesAfter(snapshots.getLast().index()));
-        if (chain.last().index() >= head.index()) {
+        Chain chain = Chain.from(snapshots.getLast(), changes);
+        if (chain.last().index() >= end) {
             return Optional.of(chain);
         }
         LOG.warn("the backup lacks the changes after {}, so it needs a new snapshot", timeline.name(chain.last()));
@@ -110,13 +185,27 @@ final class UpkeepRun {
     }
 
     private void uploadSnapshot() throws IOException, InterruptedException {
+        Head uploaded = head;
         try (AppliedState state = source.log().state()) {
+            Instant time = BackupObject.roundUp(source.clock().instant());
+            OwnLog log = new OwnLog(source);
+            var own = new OwnLog.Position(log.pointOf(state), StateCheck.of(state));
+            if (uploaded.isAppendOnly() && !own.point().isKnown()) {
+                throw new IOException("the member has applied no entry since it loaded a snapshot");
+            }
+            // Only the changes up to a snapshot show to which log it belongs.
+            while (uploaded.index() < own.point().index()) {
+                uploaded = new ChangeUpload(timeline, log).next(uploaded, own);
+                Head latest = head;
+                uploaded = latest.index() > uploaded.index() ? latest : uploaded;
+            }
             Full object = new Full(
-                    state.index(),
-                    BackupObject.roundUp(source.clock().instant()),
-                    StateCheck.of(state).revision(),
+                    own.point().index(),
+                    time,
+                    own.check().revision(),
                     timeline.key().isPresent(),
-                    0);
+                    0,
+                    uploaded.isAppendOnly() ? own.point().fingerprint() : 0);
             timeline.put(object, state, source.origin(), (_, bytes, _) -> report(bytes));
             LOG.info("uploaded the backup snapshot {}", timeline.name(object));
         }

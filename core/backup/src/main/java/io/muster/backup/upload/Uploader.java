@@ -1,29 +1,30 @@
 package io.muster.backup.upload;
 
 import io.muster.backup.format.BackupObject.Changes;
+import io.muster.backup.format.BackupObject.Full;
 import io.muster.backup.format.Head;
-import io.muster.backup.format.LogPart;
-import io.muster.backup.format.StateCheck;
+import io.muster.backup.format.LogPoint;
 import io.muster.backup.format.Timeline;
 import io.muster.backup.format.TimelineId;
 import io.muster.backup.store.ObjectStore;
-import io.muster.consensus.Operation;
+import io.muster.backup.upload.OwnLog.Position;
+import io.muster.backup.upload.OwnLog.Relation;
+import io.muster.backup.upload.TimelineSearch.Found;
+import io.muster.common.cluster.Feature;
 import io.muster.member.Member;
-import io.muster.member.replica.AppliedState;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Extends the newest timeline of the member's history from the WAL, or begins another if the two do not connect. Each
+/// Extends the timeline whose end the member's log contains from the WAL, or begins another if there is none. Each
 /// round starts from the head at the target, so elections and restarts need no handover. For one thread.
 final class Uploader {
     private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackup.class);
-    private static final int OBJECT_BYTES = 2 << 20;
-    // An applied entry may not be flushed yet. One that stays unreadable is damaged.
-    private static final int MAX_FAILED_READS = 30;
+    private static final Duration MARK_TIMEOUT = Duration.ofSeconds(2);
 
     private final BackupSource source;
     private final Member member;
@@ -31,12 +32,19 @@ final class Uploader {
     private final Upkeep upkeep;
     private final BackupHealth health;
     private final WriterTurn turn;
-    private Timeline timeline;
-    private int failedReads;
+    private final OwnLog log;
+    private final TimelineSearch search;
+    private volatile Optional<Timeline> continued = Optional.empty();
+    // Present while this member has uploaded nothing after that head.
+    private Optional<Head> written = Optional.empty();
+    private List<LogPoint> compared = List.of();
+    private long markedTerm;
     private boolean interrupted;
 
-    /// The member's last applied batch.
-    private record Position(long index, long fingerprint, StateCheck check) {}
+    /// What a timeline has after its head, because a writer stopped between two uploads.
+    private record Surplus(List<Changes> changes, List<Full> snapshots) {
+        static final Surplus NONE = new Surplus(List.of(), List.of());
+    }
 
     Uploader(BackupSource source, ObjectStore store, Upkeep upkeep, BackupHealth health) {
         this.source = source;
@@ -45,7 +53,13 @@ final class Uploader {
         this.upkeep = upkeep;
         this.health = health;
         this.turn = new WriterTurn(member.id());
-        this.timeline = open(new TimelineId(0, 0, 0));
+        this.log = new OwnLog(source);
+        this.search = new TimelineSearch(source, store, log);
+    }
+
+    /// The timeline that the member's log continued at the last round, as far as it could tell.
+    Optional<Timeline> continued() {
+        return continued;
     }
 
     /// Reads the head, and uploads the new entries if it is this member's turn.
@@ -57,175 +71,286 @@ final class Uploader {
             return false;
         }
         // Another member may have begun a timeline while this one failed.
-        boolean search = interrupted;
+        boolean searchAll = interrupted;
         interrupted = true;
-        boolean done = continueFrom(findHead(search), last);
+        Optional<Found> found = find(searchAll, last);
+        continued = found.map(Found::timeline);
+        boolean done = continueFrom(found, last);
         interrupted = !done;
         return done;
     }
 
-    private boolean continueFrom(Optional<Head> stored, boolean last) throws IOException, InterruptedException {
-        if (stored.isPresent()) {
-            health.saw(stored.get());
-            source.log().keepFrom(stored.get().index());
-            timeline.requireKeyOf(stored.get());
+    // The other timelines are not read while this one is evidently in use.
+    private Optional<Found> find(boolean searchAll, boolean last) throws IOException, InterruptedException {
+        Optional<TimelineId> known = continued.map(Timeline::id).filter(search.first()::sharesHistoryWith);
+        if (!searchAll && known.isPresent()) {
+            Optional<Found> found = search.read(known.get());
+            Optional<Head> head = found.map(Found::head);
+            if ((source.leads() ? turn.isOwn(head) : turn.isAdvancedByOther(head))
+                    && log.relationTo(head.orElseThrow().point()) == Relation.CONTAINED) {
+                return found;
+            }
+        }
+        return search.run(!last);
+    }
+
+    private boolean continueFrom(Optional<Found> found, boolean last) throws IOException, InterruptedException {
+        Optional<Head> stored = found.map(Found::head);
+        if (found.isPresent()) {
+            Head head = found.get().head();
+            health.saw(head);
+            if (log.relationTo(head.point()) == Relation.CONTAINED) {
+                keepFrom(found.get().timeline(), head);
+            }
+            found.get().timeline().requireKeyOf(head);
         }
         if (!turn.take(stored, member.status().leaderId()) || source.isInDoubt()) {
             upkeep.relieve();
-            if (stored.isPresent() && !stored.get().keyId().equals(timeline.keyId())) {
-                throw new IOException("member " + Long.toHexString(stored.get().writer())
-                        + " uploads without encryption, because it has no --backup-key-file");
+            if (found.isPresent() && !hasOwnKey(found.get())) {
+                throw new IOException(
+                        "member " + Long.toHexString(found.get().head().writer())
+                                + " uploads without encryption, because it has no --backup-key-file");
             }
             return true;
         }
+        // Whatever the cluster had uploaded before the catch-up is in the member's log after it.
+        Surplus surplus = found.isEmpty() || stored.equals(written) ? Surplus.NONE : surplus(found.get());
         Optional<Instant> confirmed = last ? Optional.empty() : source.catchUp();
-        Position own = position();
-        Optional<String> obstacle =
-                stored.isPresent() ? obstacle(stored.get(), own) : Optional.of("there is none to continue");
+        Position own = log.position();
+        Optional<String> obstacle = found.isPresent()
+                ? obstacle(found.get(), surplus, own)
+                : Optional.of("there is none whose end the cluster's log contains");
         if (obstacle.isEmpty()) {
-            Head head = stored.orElseThrow();
-            if (confirmed.isPresent()) {
-                upkeep.startIfDue(timeline, head);
-            }
-            extend(head, own, confirmed);
+            extend(found.orElseThrow(), surplus, own, confirmed);
         } else if (confirmed.isPresent() && (source.leads() || turn.isAbandoned())) {
-            begin(own, confirmed.get(), obstacle.get());
+            return begin(confirmed.get(), obstacle.get());
         }
         return confirmed.isPresent();
     }
 
-    // A listing costs ten times as much as a read, so it is skipped while the timeline is evidently in use.
-    private Optional<Head> findHead(boolean search) throws IOException {
-        TimelineId first = new TimelineId(member.clusterId(), member.history(), 1);
-        if (!search && timeline.id().sharesHistoryWith(first)) {
-            Optional<Head> head = timeline.soundHead();
-            if (source.leads() ? turn.isOwn(head) : turn.isAdvancedByOther(head)) {
-                return head;
-            }
-        }
-        timeline = open(TimelineId.in(store).reversed().stream()
-                .filter(first::sharesHistoryWith)
-                .findFirst()
-                .orElse(first));
-        return timeline.soundHead();
+    private static boolean hasOwnKey(Found found) {
+        return found.head().keyId().equals(found.timeline().keyId());
     }
 
-    private Position position() throws IOException, InterruptedException {
-        try (AppliedState state = source.log().state()) {
-            return new Position(state.index(), state.fingerprint(), StateCheck.of(state));
-        }
+    private static Surplus surplus(Found found) throws IOException {
+        long index = found.head().index();
+        // In this order, because the changes up to a snapshot are uploaded before it.
+        List<Full> snapshots = found.timeline().snapshotsAfter(index);
+        return new Surplus(found.timeline().changesAfter(index), snapshots);
     }
 
-    private Optional<String> obstacle(Head head, Position own) throws IOException {
-        if (!head.keyId().equals(timeline.keyId())) {
+    private Optional<String> obstacle(Found found, Surplus surplus, Position own) throws IOException {
+        Head head = found.head();
+        if (!hasOwnKey(found)) {
             return Optional.of("the last one is not encrypted");
         }
-        if (own.index() > head.index()
-                && (source.log().firstIndex() > head.index() + 1 || failedReads >= MAX_FAILED_READS)) {
+        Relation relation = relationTo(head.point());
+        if (relation == Relation.PRUNED || (own.point().index() > head.index() && log.isDamaged())) {
             return Optional.of("the log no longer has the changes after " + head.time());
         }
         // Members that are started from copies of their disks keep the history ID, but reuse indexes.
-        return Math.max(own.index(), member.status().index()) < head.index() || contradicts(head, own)
-                ? Optional.of("the cluster has gone back to an earlier state")
+        if (relation != Relation.CONTAINED || !contains(found, surplus)) {
+            return Optional.of("the cluster has gone back to an earlier state");
+        }
+        return isShared(found)
+                ? Optional.of("a cluster from a copy of the same disks has also written to "
+                        + found.timeline().id())
                 : Optional.empty();
     }
 
-    private boolean contradicts(Head head, Position own) throws IOException {
-        if (head.fingerprint() == 0) {
-            return false;
+    private boolean contains(Found found, Surplus surplus) throws IOException {
+        long end = found.head().index();
+        for (Changes changes : surplus.changes) {
+            Optional<LogPoint> point = changes.point().isKnown()
+                    ? Optional.of(changes.point())
+                    : found.timeline().pointIn(changes, changes.index());
+            if (point.isEmpty() || relationTo(point.get()) != Relation.CONTAINED) {
+                return false;
+            }
+            end = changes.index();
         }
-        if (own.index() < head.index()) {
-            return true;
+        for (Full snapshot : surplus.snapshots) {
+            // Nothing shows to which log a snapshot of format 1 belongs if it is ahead of the changes.
+            if (snapshot.point().isKnown()
+                    ? relationTo(snapshot.point()) != Relation.CONTAINED
+                    : snapshot.index() > end) {
+                return false;
+            }
         }
-        return head.index() >= source.log().firstIndex()
-                && fingerprint(read(head.index(), head.index()).getFirst()) != head.fingerprint();
+        return true;
     }
 
-    private void begin(Position own, Instant time, String reason) throws IOException {
+    private boolean isShared(Found found) throws IOException {
+        for (LogPoint point : found.recent()) {
+            if (!compared.contains(point) && relationTo(point) == Relation.DIFFERENT) {
+                return true;
+            }
+        }
+        compared = found.recent();
+        return upkeep.hasFoundFork(found.timeline());
+    }
+
+    private Relation relationTo(LogPoint point) throws IOException {
+        Relation relation = log.relationTo(point);
+        if (relation == Relation.UNREADABLE) {
+            throw new IOException("cannot read the entry " + point.index() + " of the member's log");
+        }
+        return relation;
+    }
+
+    private boolean begin(Instant time, String reason) throws IOException, InterruptedException {
         List<TimelineId> existing = TimelineId.in(store);
         for (TimelineId id : existing) {
-            open(id).requireKey();
+            search.open(id).requireKey();
         }
         upkeep.cancel();
-        // A folder without objects is reused, so that failing attempts leave only one.
-        if (!timeline.snapshots().isEmpty() || !timeline.changesAfter(0).isEmpty()) {
-            timeline = open(timeline.id().next());
+        mark();
+        Position own = log.position();
+        if (!own.point().isKnown()) {
+            throw new IOException("the cluster does not accept the empty write with which a timeline begins");
         }
-        failedReads = 0;
-        Head head = write(own.index(), own.fingerprint(), time, own.check().revision(), false);
+        Timeline timeline = search.open(nextTimeline(existing));
+        Head head = stamped(
+                new Head(
+                        member.id(),
+                        own.point().index(),
+                        own.point().fingerprint(),
+                        time,
+                        own.check().revision(),
+                        false,
+                        false,
+                        timeline.keyId(),
+                        log.lastWrite(own.point().index(), source.clock().instant()),
+                        0),
+                false,
+                appendsOnly());
+        log.forgetFailures();
+        timeline.begin(head);
+        noteWritten(timeline, head);
+        markedTerm = 0;
+        continued = Optional.of(timeline);
         LOG.info(
                 "beginning the backup timeline {} at {}, because {}",
                 timeline.id(),
                 source.settings().url(),
                 reason);
-        upkeep.startIfDue(timeline, head);
         if (!existing.stream().allMatch(timeline.id()::sharesHistoryWith)) {
             LOG.warn(
                     "{} also has backups of another cluster or history; they are kept apart, and never expire",
                     source.settings().url());
         }
+        // Of two clusters that begin in one folder at once, at least one sees the other before it uploads any data.
+        Optional<Found> begun = search.read(timeline.id());
+        if (begun.isEmpty() || !begun.get().head().equals(head) || isShared(begun.get())) {
+            return false;
+        }
+        upkeep.startIfDue(timeline, head);
+        return true;
     }
 
-    private void extend(Head from, Position own, Optional<Instant> confirmed) throws IOException {
-        if (from.index() >= own.index() && confirmed.isPresent()) {
+    // No other fork has a new entry, so none takes the timeline for its own. Failing attempts share one entry.
+    private void mark() throws InterruptedException {
+        long term = member.status().term();
+        if (markedTerm != term) {
+            var accepted = source.log().writeEmptyEntry();
+            if (source.await(accepted, MARK_TIMEOUT) && accepted.join()) {
+                markedTerm = term;
+            }
+        }
+    }
+
+    // A folder without objects is reused, so that failing attempts leave only one.
+    private TimelineId nextTimeline(List<TimelineId> existing) throws IOException {
+        TimelineId first = search.first();
+        TimelineId highest = existing.reversed().stream()
+                .filter(first::sharesHistoryWith)
+                .findFirst()
+                .orElse(first);
+        return search.open(highest).isUnused() ? highest : highest.next();
+    }
+
+    private void extend(Found found, Surplus surplus, Position own, Optional<Instant> confirmed) throws IOException {
+        Timeline timeline = found.timeline();
+        Head head = found.head();
+        written = Optional.empty();
+        if (!head.isAppendOnly() && appendsOnly()) {
+            head = upgrade(timeline, head);
+        }
+        if (confirmed.isPresent()) {
+            upkeep.startIfDue(timeline, head);
+        }
+        head = skip(head, surplus.changes);
+        if (head.index() >= own.point().index() && confirmed.isPresent()) {
             var _ = write(
-                    from.index(),
-                    from.fingerprint(),
-                    confirmed.get(),
-                    own.check().revision(),
-                    upkeep.isRestorable(timeline, from));
+                    timeline,
+                    head.movedTo(head.point(), confirmed.get(), own.check().revision(), head.lastWrite()));
         }
-        for (Head head = from; head.index() < own.index(); ) {
-            List<Operation> entries = read(head.index() + 1, own.index());
-            failedReads = 0;
-            long index = head.index() + entries.size();
-            boolean complete = index == own.index();
-            LogPart part = new LogPart(entries, complete ? Optional.of(own.check()) : Optional.empty());
-            Instant time = part.time().orElse(head.time());
-            timeline.put(
-                    new Changes(index, time, head.index() + 1, timeline.key().isPresent(), 0), part);
-            head = write(
-                    index,
-                    fingerprint(entries.getLast()),
-                    complete ? confirmed.orElse(time) : time,
-                    complete ? own.check().revision() : head.revision(),
-                    upkeep.isRestorable(timeline, head));
+        while (head.index() < own.point().index()) {
+            written = Optional.empty();
+            head = new ChangeUpload(timeline, log).next(head, own);
+            Instant time = head.index() == own.point().index() ? confirmed.orElse(head.time()) : head.time();
+            head = write(timeline, head.movedTo(head.point(), time, head.revision(), head.lastWrite()));
         }
     }
 
-    private Head write(long index, long fingerprint, Instant time, long revision, boolean restorable)
-            throws IOException {
-        Head head = new Head(
-                member.id(),
-                index,
-                fingerprint,
-                time,
-                revision,
-                restorable,
-                member.cluster().restoredIndex() != 0,
-                timeline.keyId());
-        timeline.put(head);
-        health.saw(head);
-        source.log().keepFrom(index);
+    // Without this, each round would upload them again while the target refuses the head.
+    private Head skip(Head head, List<Changes> uploaded) throws IOException {
+        long end = head.index();
+        Instant time = head.time();
+        for (Changes next : uploaded) {
+            if (next.first() <= end + 1 && next.index() > end) {
+                end = next.index();
+                time = next.time();
+            }
+        }
+        return end == head.index()
+                ? head
+                : head.movedTo(log.pointAt(end), time, head.revision(), log.lastWrite(end, time, head));
+    }
+
+    private Head upgrade(Timeline timeline, Head old) throws IOException {
+        LogPoint point = old.index() >= source.log().firstIndex() ? log.pointAt(old.index()) : old.point();
+        Head known = old.movedTo(point, old.time(), old.revision(), log.lastWrite(old.index(), old.time(), old));
+        Head head = stamped(known, old.restorable(), true);
+        timeline.upgrade(head);
+        LOG.info("continuing the backup timeline {} in format 2", timeline.id());
         return head;
     }
 
-    private List<Operation> read(long from, long through) throws IOException {
-        try {
-            return source.log().read(from, through, OBJECT_BYTES).stream()
-                    .map(entry -> Operation.decode(entry.payload()))
-                    .toList();
-        } catch (IOException e) {
-            failedReads++;
-            throw e;
-        }
+    private Head write(Timeline timeline, Head content) throws IOException {
+        Head head = stamped(content, upkeep.isRestorable(timeline, content), content.isAppendOnly());
+        timeline.put(head);
+        noteWritten(timeline, head);
+        return head;
     }
 
-    private Timeline open(TimelineId id) {
-        return new Timeline(store, id, source.settings().key());
+    // The sequence rises even if the clock does not, and otherwise tells when the head was written.
+    private Head stamped(Head content, boolean restorable, boolean appendOnly) {
+        return new Head(
+                member.id(),
+                content.index(),
+                content.fingerprint(),
+                content.time(),
+                content.revision(),
+                restorable,
+                member.cluster().restoredIndex() != 0,
+                content.keyId(),
+                content.lastWrite(),
+                appendOnly ? Math.max(content.sequence() + 1, source.clock().millis()) : 0);
     }
 
-    private static long fingerprint(Operation entry) {
-        return entry instanceof Operation.Batch batch ? batch.fingerprint() : 0;
+    private void noteWritten(Timeline timeline, Head head) {
+        written = Optional.of(head);
+        health.saw(head);
+        keepFrom(timeline, head);
+    }
+
+    private void keepFrom(Timeline timeline, Head head) {
+        upkeep.saw(timeline, head);
+        source.log().keepFrom(head.index());
+    }
+
+    private boolean appendsOnly() {
+        return Feature.APPEND_ONLY_BACKUP.isIn(member.cluster().version());
     }
 }

@@ -31,6 +31,7 @@ public enum Feature {
     RETIREMENT(5, "the [termination hook](../machines/lifecycle.md#retire-a-machine)"),
     /// Members of earlier releases would serve beside a successor.
     AUTOMATIC_RESTORE(5, "a restore without a command"),
+    APPEND_ONLY_BACKUP(5, "[backups into write-once buckets](continuous-backup.md#write-once-buckets)"),
 
     // These concern only one link, so they follow the version that its peer announces, not the cluster's.
     ANNOUNCED_PAUSES(4),
