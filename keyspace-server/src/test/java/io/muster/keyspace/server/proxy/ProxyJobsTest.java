@@ -11,6 +11,7 @@ import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.member.cluster.RunningCluster;
 import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -44,6 +45,7 @@ class ProxyJobsTest {
             new ConditionList(() -> nanos.addAndGet(Duration.ofHours(1).toNanos()));
     private final HttpServer peerPort;
     private volatile boolean responds = true;
+    private volatile long history = 11;
     private @Nullable ClusterEndpoints started;
 
     @TempDir
@@ -55,6 +57,7 @@ class ProxyJobsTest {
                 [{"id":1,"name":"a","peerURLs":["%s"],"clientURLs":["https://a.invalid:2379"]}]""".formatted(peerUrl()).getBytes(StandardCharsets.UTF_8);
         peerPort.createContext("/members", exchange -> {
             exchange.getResponseHeaders().add("X-Etcd-Cluster-ID", "c1");
+            exchange.getResponseHeaders().add(RunningCluster.HISTORY_HEADER, Long.toHexString(history));
             if (responds) {
                 exchange.sendResponseHeaders(200, members.length);
                 exchange.getResponseBody().write(members);
@@ -98,6 +101,19 @@ class ProxyJobsTest {
 
         responds = true;
         await();
+    }
+
+    @Test
+    void supersededMembersAreNotUsedAlthoughTheyRespond() throws Exception {
+        ClusterEndpoints endpoints = start(_ -> {});
+        Eventually.await("an endpoint", () -> !endpoints.available().isEmpty());
+
+        endpoints.avoid(List.of(history));
+
+        assertEquals(List.of(), endpoints.available());
+        await("proxy-endpoints");
+        history = 12;
+        Eventually.await("the successor", () -> !endpoints.available().isEmpty());
     }
 
     @Test
