@@ -22,11 +22,12 @@ public final class CommittedLog implements AutoCloseable {
     private final Scheduler scheduler;
     private final Storage.Pin pin;
 
-    /// Keeps up to `maxKeptBytes` of the log for the reader.
+    /// Uses the pin that the member has for its backup. Without one, it keeps up to `maxKeptBytes` of the log until it
+    /// is closed.
     public CommittedLog(Member member, long maxKeptBytes) {
         this.parts = member.parts();
         this.scheduler = member.scheduler();
-        this.pin = parts.storage.pin(firstIndex(), maxKeptBytes);
+        this.pin = parts.storage.backupPin().orElseGet(() -> parts.storage.pin(firstIndex(), maxKeptBytes));
     }
 
     /// The state a moment from now.
@@ -44,7 +45,7 @@ public final class CommittedLog implements AutoCloseable {
 
     /// The first entry that [#read] finds.
     public long firstIndex() {
-        return parts.storage.log().firstIndex();
+        return parts.storage.log().firstKeptIndex();
     }
 
     /// Reads the entry `from`, and more while they fit `maxBytes`.
@@ -86,6 +87,8 @@ public final class CommittedLog implements AutoCloseable {
 
     @Override
     public void close() {
-        pin.close();
+        if (parts.storage.backupPin().isEmpty()) {
+            pin.close();
+        }
     }
 }

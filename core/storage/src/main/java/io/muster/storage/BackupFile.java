@@ -11,6 +11,9 @@ public enum BackupFile {
     /// The state that the data was restored from, and the writes that an operator chose to drop.
     ORIGIN("backup-origin"),
 
+    /// The first entry of the log that the backup still needs.
+    PIN("backup-pin"),
+
     /// What the member knows of the entries that it has pruned from its log.
     PROOFS("backup-proofs");
 

@@ -1,6 +1,7 @@
 package io.muster.storage;
 
 import io.muster.common.cluster.Feature;
+import io.muster.common.os.Reason;
 import io.muster.storage.Disk.OpenFile;
 import io.muster.storage.RecordCodec.Placed;
 import io.muster.storage.WriteAheadLog.ClosedSegment;
@@ -28,21 +29,30 @@ final class LogReader {
     private final EntryIndex index;
     private final long snapshotIndex;
     private final long unneededThrough;
+    private final Kept kept;
     private final List<LogRecord.Vote> votes = new ArrayList<>();
     private long committed;
     private long lastIndex;
     private long highestIndex;
     private boolean begun;
+    // That of the entry with the snapshot's index; 0 without one.
+    private long termAtSnapshot;
     // The last entry that is in the snapshot or was left on the disk.
     private long entriesAfter;
     // For one segment. Not on the heap, which the entries may nearly fill already.
     private ByteBuffer buffer = ByteBuffer.allocate(0);
 
     private LogReader(MemberPaths files, Disk disk, long snapshotIndex, long unneededThrough) throws IOException {
+        this(files, disk, snapshotIndex, unneededThrough, new Kept(snapshotIndex, 0));
+    }
+
+    private LogReader(MemberPaths files, Disk disk, long snapshotIndex, long unneededThrough, Kept kept)
+            throws IOException {
+        this.kept = kept;
         this.files = files;
         this.savedEnd = files.logEnd();
         this.disk = disk;
-        this.index = new EntryIndex(snapshotIndex);
+        this.index = new EntryIndex(kept.after);
         this.entriesAfter = snapshotIndex;
         this.snapshotIndex = snapshotIndex;
         this.unneededThrough = unneededThrough;
@@ -52,6 +62,7 @@ final class LogReader {
     ///
     /// @param entries see [Storage.Recovered]
     /// @param committed the index up to which entries are known to be committed
+    /// @param snapshotIndex the last entry of the snapshot to start from
     /// @param tail the segment to continue with; null when there is none
     record Contents(
             List<LogRecord.Vote> votes,
@@ -59,6 +70,7 @@ final class LogReader {
             EntryIndex index,
             long committed,
             long lastIndex,
+            long snapshotIndex,
             List<ClosedSegment> closed,
             @Nullable Tail tail,
             long nextSequence) {
@@ -67,6 +79,11 @@ final class LogReader {
             return tail == null && closed.isEmpty();
         }
     }
+
+    /// The entries that stay readable although a snapshot has them.
+    ///
+    /// @param maxBytes limits the segments that are read only for them
+    private record Kept(long after, long maxBytes) {}
 
     /// The newest segment, open, with the position of its next record.
     record Tail(OpenFile file, long sequence, int end) {}
@@ -86,6 +103,30 @@ final class LogReader {
             // The damage may be in a segment that only an older snapshot needs.
             Contents needed = new LogReader(files, disk, snapshotIndex, snapshotIndex).readSegments();
             LOG.warn("{}; the newest snapshot does not need that file", e.finding());
+            return needed;
+        }
+    }
+
+    /// The same, and keeps the entries from an earlier index on readable, as far as they exist and are sound.
+    ///
+    /// @param maxBytes limits the segments that are read only for that
+    static Contents readFrom(
+            MemberPaths files, Disk disk, SnapshotMeta snapshot, long unneededThrough, long first, long maxBytes)
+            throws IOException {
+        Kept kept = new Kept(Math.min(first - 1, snapshot.index()), maxBytes);
+        try {
+            LogReader reader = new LogReader(files, disk, snapshot.index(), unneededThrough, kept);
+            Contents contents = reader.readSegments();
+            // A received snapshot may be from other entries than those that the log has before it.
+            if (reader.termAtSnapshot != snapshot.term()) {
+                contents.index().forgetThrough(snapshot.index());
+            }
+            return contents;
+        } catch (IOException | UnusableDataDir e) {
+            Contents needed = read(files, disk, snapshot.index(), unneededThrough);
+            LOG.warn(
+                    "cannot read the entries that were kept for the backup: {}",
+                    e instanceof DamagedData damage ? damage.finding() : Reason.of(e));
             return needed;
         }
     }
@@ -128,7 +169,8 @@ final class LogReader {
             paths = paths.subList(0, paths.size() - 1);
         }
         int first = firstNeeded(paths);
-        paths.subList(0, first).forEach(path -> closed.add(new ClosedSegment(path, unneededThrough, 0)));
+        long skippedThrough = Math.min(unneededThrough, kept.after);
+        paths.subList(0, first).forEach(path -> closed.add(new ClosedSegment(path, skippedThrough, 0)));
         Tail tail = null;
         for (Path path : paths.subList(first, paths.size())) {
             long sequence = sequenceOf(path);
@@ -157,7 +199,7 @@ final class LogReader {
         }
         index.flushed();
         long nextSequence = paths.isEmpty() ? 1 : sequenceOf(paths.getLast()) + 1;
-        return new Contents(votes, entries, index, committed, lastIndex, closed, tail, nextSequence);
+        return new Contents(votes, entries, index, committed, lastIndex, snapshotIndex, closed, tail, nextSequence);
     }
 
     // The newest segment may have been created by a process that ended before any record in it was durable.
@@ -180,6 +222,12 @@ final class LogReader {
         while (first > 0 && endsBefore(paths.get(first)) > unneededThrough) {
             checkIsNext(paths.get(first - 1), sequenceOf(paths.get(first)));
             first--;
+        }
+        for (long bytes = 0; first > 0 && bytes < kept.maxBytes && endsBefore(paths.get(first)) > kept.after; first--) {
+            checkIsNext(paths.get(first - 1), sequenceOf(paths.get(first)));
+            try (OpenFile file = disk.open(paths.get(first - 1))) {
+                bytes += file.size();
+            }
         }
         return first;
     }
@@ -337,6 +385,12 @@ final class LogReader {
             throw DamagedData.ofLog(
                     "log file " + path + " has entry " + entry.index() + " right after entry " + lastIndex, "the log");
         }
+        if (!begun) {
+            index.forgetThrough(Math.min(entry.index() - 1, snapshotIndex));
+        }
+        if (entry.index() <= snapshotIndex) {
+            termAtSnapshot = entry.index() == snapshotIndex ? entry.term() : 0;
+        }
         begun = true;
         lastIndex = entry.index();
         highestIndex = Math.max(highestIndex, lastIndex);
@@ -347,6 +401,9 @@ final class LogReader {
 
     private void truncate(long fromIndex) {
         lastIndex = fromIndex - 1;
+        if (fromIndex <= snapshotIndex) {
+            termAtSnapshot = 0;
+        }
         while (!entries.isEmpty() && entries.getLast().index() >= fromIndex) {
             entries.removeLast();
         }

@@ -28,6 +28,8 @@ public final class Storage implements AutoCloseable {
     private volatile List<MemberInfo> remembered = List.of();
     private volatile int requiredVersion;
     private final List<Pin> pins = new CopyOnWriteArrayList<>();
+    private final Optional<Pin> backupPin;
+    private final SavedPin savedPin;
 
     // The part of a snapshot that was written before the disk was full. The state may have doubled since the last one.
     private volatile long unsavedBytes;
@@ -47,6 +49,10 @@ public final class Storage implements AutoCloseable {
         this.log = log;
         this.snapshots = snapshots;
         this.recovered = recovered;
+        this.savedPin = new SavedPin(files);
+        this.backupPin = retention.backupBytes() == 0
+                ? Optional.empty()
+                : Optional.of(pin(log.firstKeptIndex(), retention.backupBytes()));
     }
 
     /// The state that was recovered when the storage was opened.
@@ -91,7 +97,15 @@ public final class Storage implements AutoCloseable {
             SnapshotDirectory snapshots = SnapshotDirectory.open(files, disk);
             Optional<Snapshot> snapshot = snapshots.newest();
             long snapshotIndex = snapshot.map(found -> found.meta().index()).orElse(0L);
-            LogReader.Contents contents = LogReader.read(files, disk, snapshotIndex, snapshots.unneededThrough());
+            LogReader.Contents contents = snapshot.isEmpty() || retention.backupBytes() == 0
+                    ? LogReader.read(files, disk, snapshotIndex, snapshots.unneededThrough())
+                    : LogReader.readFrom(
+                            files,
+                            disk,
+                            snapshot.get().meta(),
+                            snapshots.unneededThrough(),
+                            SavedPin.read(files),
+                            retention.backupBytes());
             if (contents.isNothing()) {
                 // the identity must be durable before the log exists
                 files.force();
@@ -302,8 +316,14 @@ public final class Storage implements AutoCloseable {
         return pin;
     }
 
-    /// The protection of data that a peer or a backup needs. It ends with the process, and is ignored when the
-    /// disk is short of space. May be used from any thread.
+    /// The pin of a member with [Retention#backupBytes]. It holds from the start on, and outlasts the process, so do
+    /// not close it.
+    public Optional<Pin> backupPin() {
+        return backupPin;
+    }
+
+    /// The protection of data that a peer or a backup needs. It is ignored when the disk is short of space.
+    /// May be used from any thread.
     public final class Pin implements AutoCloseable {
         private final long maxBytes;
         private volatile long index;
@@ -327,6 +347,7 @@ public final class Storage implements AutoCloseable {
 
     /// Makes a snapshot durable, then removes older snapshots and unneeded segments.
     public Snapshot save(SnapshotDraft draft) throws IOException {
+        backupPin.ifPresent(pin -> savedPin.save(Math.max(pin.index, log.firstKeptIndex())));
         Snapshot saved = snapshots.add(draft);
         unsavedBytes = 0;
         prune(

@@ -42,6 +42,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private final SegmentAllocator next;
     private final ClosedMarks marks;
     private final EntryIndex entries;
+    private final long startedAfter;
 
     // Closed segments, oldest first, for pruning. They are their own lock.
     private final List<ClosedSegment> closed;
@@ -79,6 +80,7 @@ public final class WriteAheadLog implements AutoCloseable {
         this.marks = new ClosedMarks(directory, disk);
         this.closed = new ArrayList<>(contents.closed());
         this.entries = contents.index();
+        this.startedAfter = contents.snapshotIndex();
         this.vote = LogRecord.Vote.last(contents.votes());
         this.lastIndex = contents.lastIndex();
         this.highestIndex = lastIndex;
@@ -229,9 +231,14 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /// The first entry that [#read] finds. After a start, it follows the newest snapshot, because earlier entries
+    /// The first entry to send to a peer. After a start, it follows the newest snapshot, because earlier entries
     /// may differ from those that a received snapshot was made of. May be called from any thread.
     public long firstIndex() {
+        return Math.max(startedAfter + 1, firstKeptIndex());
+    }
+
+    /// The first entry that [#read] finds. With a backup, it may precede [#firstIndex]. May be called from any thread.
+    public long firstKeptIndex() {
         return entries.after() + 1;
     }
 

@@ -14,10 +14,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RetentionTest {
     private static final MemberInfo SELF = new MemberInfo(7, "m7", List.of(), List.of());
     private static final SegmentSizes SMALL = new SegmentSizes(4096, 4096);
+    private static final Retention BACKED_UP = new Retention(2, 1).withBackup();
 
     @TempDir
     private Path root;
@@ -121,6 +124,84 @@ class RetentionTest {
                 assertThrows(DamagedSnapshot.class, () -> pinned.read(0, 1));
                 assertEquals(401, storage.log().firstIndex());
             }
+        }
+    }
+
+    @Test
+    void theBackupsPinOutlastsTheProcess() throws IOException {
+        writeWithBackupAt(150);
+        // The member prunes before its backup has started.
+        for (int last = 1100; last <= 1300; last += 100) {
+            try (Storage storage = open(BACKED_UP)) {
+                assertEquals(last - 99, storage.log().firstIndex());
+                write(storage, last - 99, last, 50);
+                assertEquals(150, storage.log().firstKeptIndex());
+                assertEquals(last - 149, storage.log().read(150, last, 1 << 20).size());
+            }
+        }
+        try (Storage storage = open(new Retention(2, 1))) {
+            write(storage, 1301, 1400, 100);
+            assertEquals(1301, storage.log().firstKeptIndex());
+            assertTrue(files("wal").size() <= 3, files("wal")::toString);
+        }
+        // The saved pin is now older than the log.
+        try (Storage storage = open(BACKED_UP)) {
+            long first = storage.log().firstKeptIndex();
+            assertEquals(1401 - first, storage.log().read(first, 1400, 1 << 20).size());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "format=1\nindex=x\n"})
+    void withoutASoundPinTheWholeLogIsKept(String content) throws IOException {
+        writeWithBackupAt(150);
+        Files.writeString(root.resolve("member/backup-pin"), content);
+        try (Storage storage = open(BACKED_UP)) {
+            assertEquals(851, storage.log().read(150, 1000, 1 << 20).size());
+        }
+    }
+
+    @Test
+    void theBackupsPinKeepsItsLimits() throws IOException {
+        writeWithBackupAt(150);
+        try (Storage storage = open(new Retention(2, 1, 10_000))) {
+            assertTrue(storage.log().firstKeptIndex() > 150);
+            write(storage, 1001, 1500, 100);
+            assertTrue(storage.log().bytesFrom(1) < 15_000);
+        }
+        try (Storage storage = open(BACKED_UP)) {
+            write(storage, 1501, 2000, 100);
+            storage.pruneToWhatIsNeeded();
+            assertEquals(1901, storage.log().firstKeptIndex());
+        }
+    }
+
+    @Test
+    void damageInWhatOnlyTheBackupNeedsDoesNotPreventAStart() throws IOException {
+        writeWithBackupAt(150);
+        Files.writeString(files("wal").get(1), "damaged");
+        try (Storage storage = open(BACKED_UP)) {
+            assertEquals(1001, storage.log().firstKeptIndex());
+        }
+    }
+
+    @Test
+    void entriesThatAReceivedSnapshotContradictsAreNotKept() throws IOException {
+        try (Storage storage = open(BACKED_UP)) {
+            write(storage, 1, 100, 1000);
+            storage.save(
+                    new SnapshotMeta(90, 2, new SnapshotMeta.Group(0, List.of(7L), List.of(7L))), out -> out.write(1));
+        }
+        try (Storage storage = open(BACKED_UP)) {
+            assertEquals(91, storage.log().firstKeptIndex());
+        }
+    }
+
+    private void writeWithBackupAt(long index) throws IOException {
+        try (Storage storage = open(BACKED_UP)) {
+            write(storage, 1, 200, 100);
+            storage.backupPin().orElseThrow().advance(index);
+            write(storage, 201, 1000, 100);
         }
     }
 

@@ -12,6 +12,7 @@ import io.muster.member.Member;
 import io.muster.member.backup.BackupService;
 import io.muster.member.backup.BackupSettings;
 import io.muster.member.backup.BackupTarget;
+import io.muster.storage.Retention;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The thread that runs an [Uploader] twice per allowed lag, after each election, and once more at the end.
 public final class ContinuousBackup implements BackupService.Running {
-    private static final long MAX_KEPT_LOG_BYTES = 1L << 30;
     private static final long MAX_RETRY_NANOS = Duration.ofSeconds(2).toNanos();
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration LAST_UPLOAD_TIMEOUT = Duration.ofSeconds(3);
@@ -50,7 +50,7 @@ public final class ContinuousBackup implements BackupService.Running {
         public Running start(
                 Member member, String origin, BackupSettings settings, InstantSource clock, MeterRegistry meters) {
             var source = new BackupSource(
-                    member, new CommittedLog(member, MAX_KEPT_LOG_BYTES), origin, settings, clock, host);
+                    member, new CommittedLog(member, Retention.BACKUP_BYTES), origin, settings, clock, host);
             return new ContinuousBackup(source, new BackupHealth(settings, clock, meters));
         }
 

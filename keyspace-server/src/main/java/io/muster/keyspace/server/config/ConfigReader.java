@@ -75,7 +75,10 @@ final class ConfigReader {
                 values.isGiven("enable-v3") && values.isOn("enable-v3"),
                 ModeSettings.of(values),
                 new DataSettings(
-                        location.orElseThrow().dataDir(), location.orElseThrow().walDir(), retention, minFreeBytes),
+                        location.orElseThrow().dataDir(),
+                        location.orElseThrow().walDir(),
+                        backup.isPresent() ? retention.withBackup() : retention,
+                        minFreeBytes),
                 raft,
                 clients,
                 v3,
