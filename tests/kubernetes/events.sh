@@ -71,14 +71,26 @@ pid_of() {
     for pid in $(pgrep --uid 10000 --exact etcd); do ! grep -qz "^ETCD_NAME=$1$" "/proc/$pid/environ" || echo "$pid"; done
 }
 
+revision() { at 0 get --write-out=json key0 | grep -oP '"revision":\K[0-9]+'; }
+
+# $1: a revision
+is_backed_up() {
+    (($(kubectl exec muster-0 -- etcdctl backup list --backup-url /backup --write-out=json |
+        grep -oP '"lastRevision":\K[0-9]+' | sort -n | tail -1) >= $1))
+}
+
+# The data directory on the node.
+data_of() { echo "$(field "pv/$(field "pvc/data-$1" '{.spec.volumeName}')" '{.spec.local.path}')/data"; }
+
 secrets() { kubectl get secret muster app-etcd -o 'jsonpath={.items[*].metadata.uid} {.items[*].data}'; }
 
 # As Argo CD does it, without Helm's view of the cluster.
 render() { helm template muster $chart --values values.yaml "$@" 2>>/logs/commands.log; }
 apply_chart() { render "$@" | quietly kubectl apply -f -; }
 
+# $2 and on: further options of helm upgrade
 set_maintenance() {
-    upgrade --set "maintenance=$1"
+    upgrade --set "maintenance=$1" "${@:2}"
     delete_pods -l app.kubernetes.io/instance=muster
 }
 
@@ -183,11 +195,45 @@ quietly kubectl delete configmap muster
 upgrade --set replicas=3
 for pod in muster-{0,1,2}; do await has_logged "$pod" 'shows that a cluster exists'; done
 set_maintenance true
-await kubectl exec muster-0 -- sh -c 'etcdctl backup restore --backup-url "$ETCD_BACKUP_URL" --data-dir "$ETCD_DATA_DIR" \
-    --name "$ETCD_NAME" --initial-advertise-peer-urls "$ETCD_INITIAL_ADVERTISE_PEER_URLS" \
+await kubectl exec muster-0 -- sh -c 'etcdctl backup restore --backup-url "$ETCD_BACKUP_URL" --backup-key-file "$ETCD_BACKUP_KEY_FILE" \
+    --replace --data-dir "$ETCD_DATA_DIR" --name "$ETCD_NAME" --initial-advertise-peer-urls "$ETCD_INITIAL_ADVERTISE_PEER_URLS" \
     --initial-cluster "$ETCD_NAME=$ETCD_INITIAL_ADVERTISE_PEER_URLS"'
-set_maintenance false
+set_maintenance false --set backup.restoreAfter=20s
 check 3 "three lost volumes and a lost ConfigMap, and a restore of the backup"
+
+quietly at 0 put /app/deleted old
+quietly at 0 put /app/changed old
+moment=$(revision)
+quietly at 0 del --prefix /app/
+quietly at 0 put /app/changed new
+cp acknowledged kept
+await is_backed_up "$(revision)"
+quietly kubectl exec muster-0 -- etcdctl backup undelete --prefix /app/ --revision "$moment"
+[ "$(at 1 get --prefix --print-value-only /app/ | xargs)" = "new old" ]
+check 3 "deleted keys, put back from a pod"
+
+# Stopped first, so that no member uploads its last writes.
+record=$(field configmap/muster '{.data.cluster}')
+old=$(data_of muster-2)
+pkill -STOP --uid 10000 --exact etcd
+quietly kubectl delete pvc --wait=false data-muster-{0,1,2}
+delete_pods_by --now muster-{0,1,2}
+mv kept acknowledged
+check 3 "three lost volumes under writes, and no command"
+[ "$(field configmap/muster '{.data.cluster}')" = "$record" ]
+
+pid=$(pid_of muster-2)
+kill -STOP "$pid"
+data=$(data_of muster-2)
+rm -r "$data"
+cp -a "$old" "$data"
+kill -KILL "$pid"
+await has_logged muster-2 'this member stays out'
+await has_written $(($(wc -l <acknowledged) + 10))
+[ "$(field pod/muster-2 '{.status.containerStatuses[0].ready} {.status.containerStatuses[0].restartCount}')" = "false 1" ]
+diff -r "$old/member/wal" "$data/member/wal"
+quietly bash -ec "$(kubectl logs muster-2 | grep -om1 'kubectl .*')"
+check 3 "a volume of the lost cluster, and the command in its pod's log"
 
 before=$(secrets)
 quietly helm uninstall muster

@@ -35,12 +35,14 @@ import org.junit.jupiter.api.io.TempDir;
 class PodsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int REMOVED = 75;
+    private static final String EXEC = "kubectl exec db-0 -- etcdctl ";
 
     @TempDir
     private Path directory;
 
     private final int port = Ports.free(3);
     private final List<ServerProcess> started = new ArrayList<>();
+    private final Map<String, String> values = new HashMap<>();
     private String scheme = "http";
 
     @AfterEach
@@ -207,6 +209,80 @@ class PodsIT {
         }
     }
 
+    @Test
+    void podsRestoreLostVolumesButWaitInANewNamespace() throws Exception {
+        scheme = "https";
+        writeHosts("members");
+        Path backup = Files.createDirectory(directory.resolve("backup"));
+        DurableFile.write(
+                directory.resolve("cluster-secret"),
+                ClusterSecret.generate(new SecureRandom()).reveal(),
+                DurableFile.OWNER_ONLY);
+        values.putAll(Map.of(
+                "ETCD_BACKUP_URL", backup.toString(), "ETCD_BACKUP_MAX_LAG", "1s", "ETCD_BACKUP_RESTORE_AFTER", "10s"));
+        try (StatefulSetApi api = new StatefulSetApi(directory)) {
+            api.replicas = 1;
+            start(api, 0);
+            awaitReady(0);
+            Eventually.await(
+                    "a write", PATIENCE, () -> asRoot(0, "put", "key", "kept").exitCode() == 0);
+            Eventually.await(
+                    "the backup of that write",
+                    PATIENCE,
+                    () -> run(Stream.of("backup", "list", "--backup-url=" + backup, "-w", "json"))
+                            .output(),
+                    list -> list.matches("(?s).*\"lastRevision\":[2-9].*"));
+            Eventually.await(
+                    "a heartbeat", PATIENCE, () -> api.entry("heartbeat").contains("restorable=true"));
+            String cluster = api.entry("cluster");
+            started.forEach(ServerProcess::kill);
+
+            // The first pod's node is down, and returns with its volume once the others have restored.
+            api.replicas = 3;
+            start(api, 1);
+            start(api, 2);
+            awaitKey(1);
+            awaitKey(2);
+            assertEquals(cluster, api.entry("cluster"));
+            ServerProcess old = start(api, 0);
+            awaitLine(old, "kubectl delete --wait=false pvc/data-db-0 pod/db-0");
+            assertEquals(503, new V2Client(metricsUrl(0)).get("/readyz").status());
+            assertTrue(new V2Client(metricsUrl(0)).get("/livez").ok());
+            old.terminate();
+            assertEquals(0, old.exitCode(Duration.ofSeconds(90)));
+            assertTrue(Files.exists(directory.resolve("db-0/member/identity")));
+            started.forEach(ServerProcess::kill);
+
+            api.reinstall();
+            api.replicas = 1;
+            Directories.delete(directory.resolve("db-0"));
+            ServerProcess waiting = start(api, 0);
+            awaitLine(waiting, EXEC);
+            assertEquals("", api.entry("cluster"));
+            String line = waiting.output()
+                    .lines()
+                    .filter(each -> each.contains(EXEC))
+                    .findFirst()
+                    .orElseThrow();
+            etcdctl(line.substring(line.indexOf(EXEC) + EXEC.length()).split(" ", -1));
+            awaitKey(0);
+        }
+    }
+
+    private void awaitKey(int pod) {
+        awaitReady(pod);
+        Eventually.await(
+                "the key at pod " + pod,
+                PATIENCE,
+                () -> asRoot(pod, "get", "key").output(),
+                "key\nkept\n"::equals);
+    }
+
+    private Command asRoot(int pod, String... words) {
+        return run(Stream.concat(
+                Stream.of("--endpoints=" + clientUrl(pod), "--cluster-secret-file=cluster-secret"), Stream.of(words)));
+    }
+
     private void writeHosts(String domain) throws IOException {
         DurableFile.write(
                 directory.resolve("hosts"),
@@ -286,6 +362,7 @@ class PodsIT {
             variables.put("MUSTER_GENERATED_SECRET", "db");
             variables.put("MUSTER_GRACE_PERIOD_SECONDS", "3600");
         }
+        variables.putAll(values);
         started.add(ServerProcess.start(
                 name + "." + started.size(),
                 directory,

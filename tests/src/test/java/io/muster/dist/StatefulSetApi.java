@@ -85,6 +85,16 @@ final class StatefulSetApi implements AutoCloseable {
         DurableFile.write(account.resolve("token"), expired ? "e30." + claims + ".x" : TOKEN, DurableFile.OWNER_ONLY);
     }
 
+    /// Empty if the ConfigMap lacks it.
+    synchronized String entry(String key) {
+        return data.path(key).asText();
+    }
+
+    synchronized void reinstall() {
+        data.removeAll();
+        version++;
+    }
+
     synchronized void deleteEntry(String key) {
         data.remove(key);
         version++;

@@ -14,9 +14,10 @@ import org.slf4j.LoggerFactory;
 final class OwnSupersession {
     private OwnSupersession() {}
 
-    /// Fails if the member has recorded that, unless its data is to become a new cluster.
+    /// Fails if the member has recorded that, unless its data is to become a new cluster. A pod waits in
+    /// the start sequence instead.
     static void refuseStart(ServerConfig config) throws StartFailure {
-        if (!config.forceNewCluster() && SupersededMark.isSet(config.dataDir())) {
+        if (!config.forceNewCluster() && config.pod().isEmpty() && SupersededMark.isSet(config.dataDir())) {
             throw new StartFailure(StartStep.Refuse.FINAL, List.of(explain(config.dataDir())));
         }
     }

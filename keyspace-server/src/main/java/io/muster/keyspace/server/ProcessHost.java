@@ -73,7 +73,7 @@ final class ProcessHost implements StartHost, AutoCloseable {
     private @Nullable PodVolume volume;
     private @Nullable HeartbeatRegister heartbeat;
     private boolean hasLookedUp;
-    private boolean hasAskedPod;
+    private boolean hasWaited;
 
     interface Call<T> {
         T run() throws StartFailure, InterruptedException;
@@ -105,7 +105,13 @@ final class ProcessHost implements StartHost, AutoCloseable {
 
     @Override
     public CompletableFuture<LocalData> readData() {
-        return call(files::read);
+        return call(() -> {
+            // A pod with data delays its stop for its member, but one that is kept waiting has none to stop.
+            if (hasWaited && config.pod().isPresent() && StopSignal.isSignaled()) {
+                throw new InterruptedException();
+            }
+            return files.read();
+        });
     }
 
     @Override
@@ -268,14 +274,7 @@ final class ProcessHost implements StartHost, AutoCloseable {
 
             @Override
             public CompletableFuture<PodReply> admit(MemberIdentity identity, boolean restored) {
-                return call(() -> {
-                    // A pod with data delays its stop for its member, but one that is kept waiting has none to stop.
-                    if (hasAskedPod && StopSignal.isSignaled()) {
-                        throw new InterruptedException();
-                    }
-                    hasAskedPod = true;
-                    return volume().admit(identity, restored);
-                });
+                return call(() -> volume().admit(identity, restored));
             }
 
             @Override
@@ -324,6 +323,7 @@ final class ProcessHost implements StartHost, AutoCloseable {
 
     @Override
     public void progress(String reason) {
+        hasWaited = true;
         StartProgress.report(reason);
     }
 

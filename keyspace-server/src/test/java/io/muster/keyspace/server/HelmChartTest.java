@@ -61,6 +61,7 @@ class HelmChartTest {
         assertEquals(
                 "https://db-muster-2.db-muster-members.store.svc.cluster.local:2380",
                 config.pod().orElseThrow().peerUrlOf(2));
+        assertEquals("kubectl -n store", config.pod().orElseThrow().kubectl());
         assertTrue(CertifiedHosts.of(config)
                 .current()
                 .containsAll(List.of("db-muster", "db-muster.store.svc", "db-muster.store.svc.cluster.local")));

@@ -82,6 +82,19 @@ public record PodSettings(
         return peerUrl.replace("//" + nameOf(ordinal) + ".", "//" + nameOf(other) + ".");
     }
 
+    /// The beginning of a command for the operator. The peer URL has the host POD.SERVICE.NAMESPACE.
+    public String kubectl() {
+        Matcher namespace =
+                Pattern.compile("//[^.]+\\.[^.]+\\.([^.]+)\\.svc\\b").matcher(peerUrl);
+        return namespace.find() ? "kubectl -n " + namespace.group(1) : "kubectl";
+    }
+
+    /// The advice for a pod with a volume of a cluster that was lost and restored. It ends with the command.
+    public String wayToRejoin() {
+        return "To join the restored cluster, give up this volume: " + kubectl() + " delete --wait=false pvc/data-"
+                + nameOf(ordinal) + " pod/" + nameOf(ordinal);
+    }
+
     /// The ordinal of a member's pod; -1 for a member outside the StatefulSet.
     public int ordinalOf(MemberInfo member) {
         Matcher host = Pattern.compile("//" + set + "-([0-9]{1,4})\\.").matcher(String.join(",", member.peerUrls()));

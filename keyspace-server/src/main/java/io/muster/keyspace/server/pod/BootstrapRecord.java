@@ -51,10 +51,12 @@ record BootstrapRecord(RecordApi api, PodSettings pod, Path dataDir) {
         markEmpty(entries);
         return isNew(entries)
                 ? new PodReply.Unformed(others)
-                : new PodReply.Denied("the ConfigMap " + pod.set() + " shows that a cluster exists, but "
-                        + (others.isEmpty()
-                                ? "no pod has its data; if all volumes are lost, restore a backup"
-                                : "no member responds yet"));
+                : new PodReply.Formed(
+                        "the ConfigMap " + pod.set() + " shows that a cluster exists, but "
+                                + (others.isEmpty()
+                                        ? "no pod has its data; if all volumes are lost, restore a backup"
+                                        : "no member responds yet"),
+                        others.isEmpty());
     }
 
     /// Why this pod must not create a cluster secret, which would lock out a cluster's clients.

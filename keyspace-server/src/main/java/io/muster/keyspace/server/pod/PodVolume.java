@@ -7,6 +7,7 @@ import io.muster.keyspace.server.start.PodReply;
 import io.muster.storage.DataDir;
 import io.muster.storage.History;
 import io.muster.storage.MemberIdentity;
+import io.muster.storage.SupersededMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -44,6 +45,11 @@ public final class PodVolume implements AutoCloseable {
     }
 
     public PodReply admit(MemberIdentity identity, boolean restored) throws InterruptedException {
+        if (SupersededMark.isSet(record.dataDir())) {
+            return new PodReply.Denied(
+                    "this member stays out: it has seen a restored cluster succeed its own, and may have writes that the backup lacked. "
+                            + pod.wayToRejoin());
+        }
         try {
             Optional<String> obstacle =
                     restored ? record.adopt(identity, history()) : record.admit(identity.clusterId());

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.start;
 
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.config.PodSettings;
 import io.muster.member.backup.TargetState;
 import io.muster.member.cluster.InitialCluster;
 import java.time.temporal.ChronoUnit;
@@ -17,6 +18,14 @@ record BackupAdvice(StartInput in, StartSettings.BackupUse backup, TargetState.C
         return "not starting an empty cluster: " + advice.finding() + ". " + advice.remedy();
     }
 
+    /// How to restore a cluster of pods by hand. It ends with the command.
+    static String inPod(StartInput in, PodSettings pod) {
+        return "To restore, run this for one pod only: " + pod.kubectl() + " exec "
+                + in.settings().name() + " -- "
+                + command(
+                        in.settings(), new InitialCluster(List.of(in.settings().member(0))));
+    }
+
     private String finding() {
         String subject = "the backup at " + backup.url() + " has data";
         return switch (content) {
@@ -31,26 +40,32 @@ record BackupAdvice(StartInput in, StartSettings.BackupUse backup, TargetState.C
 
     private String remedy() {
         StartSettings settings = in.settings();
+        if (settings.join() instanceof StartSettings.Joining.Pod pod) {
+            return "If that cluster still runs elsewhere, change the chart's backup.url. To start empty, upgrade with"
+                    + " --set 'backup.startEmpty={" + String.join(",", content.timelines())
+                    + "}', and delete the pods. "
+                    + inPod(in, pod.pod());
+        }
         String startEmpty = "If that cluster has members left, start them; if it is another one, change --backup-url."
                 + " To start empty, set --backup-start-empty=" + String.join(",", content.timelines())
                 + " (in user-data: backup-start-empty). ";
         String run = content instanceof TargetState.Unusable
                 ? "To restore, resolve that, and run this as the server's user"
                 : "To restore, run this as the server's user";
-        if (settings.hasToken() || settings.join() instanceof StartSettings.Joining.Pod) {
+        if (settings.hasToken()) {
             // The others are not known before they register.
             return startEmpty + run + " on one machine only, and then start the others with --join="
                     + settings.clientUrls().getFirst() + ": "
-                    + command(new InitialCluster(List.of(settings.member(0))));
+                    + command(settings, new InitialCluster(List.of(settings.member(0))));
         }
         InitialCluster initial = ListSteps.initial(in);
         return startEmpty + run + (initial.members().size() == 1 ? "" : ", and on each other member what it prints")
-                + ": " + command(initial);
+                + ": " + command(settings, initial);
     }
 
     /// The command that restores this server as one of these members.
-    private String command(InitialCluster cluster) {
-        StartSettings settings = in.settings();
+    private static String command(StartSettings settings, InitialCluster cluster) {
+        StartSettings.BackupUse backup = settings.backup().orElseThrow();
         List<String> words = new ArrayList<>(List.of("etcdctl", "backup", "restore", "--backup-url", backup.url()));
         backup.keyFile()
                 .ifPresent(file -> words.addAll(

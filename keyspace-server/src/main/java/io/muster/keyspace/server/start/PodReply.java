@@ -19,6 +19,11 @@ public sealed interface PodReply {
     /// @param undeclared the other pods that have not started without data
     record Unformed(List<String> undeclared) implements PodReply {}
 
+    /// The ConfigMap shows that a cluster exists.
+    ///
+    /// @param lost whether all pods have started without its data
+    record Formed(String reason, boolean lost) implements PodReply {}
+
     /// The ConfigMap does not allow it yet.
     record Denied(String reason) implements PodReply {}
 

@@ -1,6 +1,8 @@
 package io.muster.keyspace.server.start;
 
+import io.muster.common.heartbeat.ClusterHeartbeat;
 import io.muster.keyspace.server.config.PodSettings;
+import io.muster.keyspace.server.succession.HeartbeatReading;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.member.cluster.Membership;
 import io.muster.member.cluster.PeerProbe;
@@ -10,12 +12,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/// The start of a pod. Without a member's data, it joins the other pods, or becomes the first member.
+/// The start of a pod. Without a member's data, it joins the other pods, restores their lost cluster, or
+/// becomes the first member.
 final class PodSteps {
     private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration LONG_PAUSE = Duration.ofSeconds(5);
 
     private PodSteps() {}
 
@@ -28,9 +35,12 @@ final class PodSteps {
             return waitFor("the StatefulSet " + pod.set() + " has " + replicas + " replicas, which excludes this pod");
         }
         // The first pod beyond the replicas stays until its member is removed, and may be the only one with data.
-        Sighting sighting = Sighting.at(in, IntStream.rangeClosed(0, replicas).mapToObj(pod::peerUrlOf), Set.of());
+        List<String> urls =
+                IntStream.rangeClosed(0, replicas).mapToObj(pod::peerUrlOf).toList();
+        Sighting sighting = sight(in, urls);
         List<String> endpoints = sighting.endpoints(in.settings());
         if (!endpoints.isEmpty()) {
+            RestoreSteps.standDown(in);
             return AdmissionSteps.attempt(
                     in,
                     endpoints,
@@ -44,15 +54,27 @@ final class PodSteps {
             if (!obstacles.isEmpty()) {
                 return waitFor(String.join(". ", obstacles));
             }
+            // Before the claim, which records a cluster for good.
+            BackupGate.require(in);
+            if (pod.ordinal() > 0) {
+                return waitFor(pod.nameOf(0) + " starts the new cluster");
+            }
             claim = in.need(new StartEffect.ClaimBootstrap(replicas, true));
         }
-        if (claim instanceof PodReply.Denied(String reason)) {
+        if (claim instanceof PodReply.Formed(String reason, boolean lost)) {
+            // The pods that count are the present ones, whatever size the lost cluster had.
+            Optional<StartStep> restore = RestoreSteps.next(in, urls, OptionalInt.of(replicas));
+            if (restore.isPresent()) {
+                return restore.get();
+            }
             AgreementSteps.leave(in);
             List<String> probes = sighting.probes().stream()
                     .filter(probe -> !probe.url().equals(pod.peerUrlOf(replicas)))
                     .map(PeerProbe::describe)
                     .toList();
-            return waitFor(probes.isEmpty() ? reason : reason + " " + probes);
+            return waitFor(reason
+                    + (probes.isEmpty() ? "" : " " + probes)
+                    + (lost && in.settings().backup().isPresent() ? ". " + BackupAdvice.inPod(in, pod) : ""));
         }
         if (!(claim instanceof PodReply.Claimed(InitialCluster cluster))) {
             return waitFor(claim);
@@ -70,6 +92,31 @@ final class PodSteps {
         if (reply instanceof PodReply.Denied || (reply instanceof PodReply.Unavailable && needsApi)) {
             throw new StartInput.Decided(waitFor(reply));
         }
+    }
+
+    /// The wait of a pod whose cluster a restored one has succeeded. If it exited, Kubernetes would restart it.
+    static StartStep stayOut(PodSettings pod, String finding) {
+        return new StartStep.Wait(WaitCause.Kind.KUBERNETES.cause(), finding + ". " + pod.wayToRejoin(), LONG_PAUSE);
+    }
+
+    // No pod may join a member that has yet to notice its succession.
+    private static Sighting sight(StartInput in, List<String> urls) {
+        if (!(RestoreSteps.isEnabled(in.settings())
+                && in.need(new StartQuery.ReadHeartbeat()) instanceof HeartbeatReading.Present present)) {
+            return Sighting.at(in, urls.stream(), Set.of());
+        }
+        ClusterHeartbeat heartbeat = present.heartbeat();
+        Sighting all = Sighting.at(in, Stream.concat(urls.stream(), heartbeat.peerUrls().stream()), Set.of());
+        return new Sighting(
+                all.probes().stream()
+                        .map(probe -> probe instanceof PeerProbe.Responding found
+                                        && heartbeat.supersedes(found.cluster().history())
+                                ? new PeerProbe.Unreachable(probe.url(), "its history was succeeded")
+                                : probe)
+                        .toList(),
+                all.responses().stream()
+                        .filter(cluster -> !heartbeat.supersedes(cluster.history()))
+                        .toList());
     }
 
     // A first member that the others cannot join would serve alone, and fix its peer URL for good. That also
@@ -108,9 +155,7 @@ final class PodSteps {
             obstacles.add(urls.stream().filter(url -> !reached.contains(url)).toList()
                     + " have not reached all pods yet; their logs say why");
         }
-        return obstacles.isEmpty() && pod.ordinal() > 0
-                ? List.of(pod.nameOf(0) + " starts the new cluster")
-                : obstacles;
+        return obstacles;
     }
 
     private static String needs(List<String> undeclared) {
@@ -123,7 +168,7 @@ final class PodSteps {
                     case PodReply.Denied(String reason) -> reason;
                     case PodReply.Unavailable(String reason) -> reason;
                     case PodReply.Unformed(List<String> undeclared) -> needs(undeclared);
-                    case PodReply.Replicas _, PodReply.Admitted _, PodReply.Claimed _ ->
+                    case PodReply.Replicas _, PodReply.Admitted _, PodReply.Formed _, PodReply.Claimed _ ->
                         throw new IllegalStateException("not a reason to wait: " + failure);
                 });
     }

@@ -254,7 +254,9 @@ record RestoreSteps(StartInput in, HeartbeatReading.Present register, int size, 
         return new StartStep.Wait(
                 WaitCause.Kind.RESTORE_BLOCKED.cause(),
                 SILENT + ", and the backup is not restored automatically: " + reason
-                        + ". Start the members or, if they are lost, run etcdctl backup list and etcdctl backup restore",
+                        + (in.settings().join() instanceof StartSettings.Joining.Pod pod
+                                ? ". Wait for the pods that have a volume left. " + BackupAdvice.inPod(in, pod.pod())
+                                : ". Start the members or, if they are lost, run etcdctl backup list and etcdctl backup restore"),
                 PAUSE_MAX);
     }
 

@@ -116,7 +116,7 @@ public interface StartHost {
         /// Gives `Admitted` or `Denied`.
         CompletableFuture<PodReply> admit(MemberIdentity identity, boolean restored);
 
-        /// Gives `Claimed`, `Unformed` or `Denied`.
+        /// Gives `Claimed`, `Unformed` or `Formed`.
         ///
         /// @param connected whether all pods reach each other, which a new claim needs
         CompletableFuture<PodReply> claim(int replicas, boolean connected);

@@ -61,12 +61,14 @@ final class SuccessionCheck {
             in.report(StartStep.Level.WARNING, "another server has restored the backup before this one could serve it");
             return in.change(new StartEffect.SetDataAside());
         }
-        return new StartStep.Refuse(
-                StartStep.Refuse.FINAL,
-                "this member stays out: a cluster that was restored from the backup has succeeded its history "
-                        + Long.toHexString(history) + ". Its data stays in "
-                        + in.settings().dataDir()
-                        + ", and may have writes that the backup lacked. To join the restored cluster, move that directory away");
+        String finding = "this member stays out: a cluster that was restored from the backup has succeeded its history "
+                + Long.toHexString(history) + ". Its data stays in "
+                + in.settings().dataDir()
+                + ", and may have writes that the backup lacked";
+        return in.settings().join() instanceof StartSettings.Joining.Pod pod
+                ? PodSteps.stayOut(pod.pod(), finding)
+                : new StartStep.Refuse(
+                        StartStep.Refuse.FINAL, finding + ". To join the restored cluster, move that directory away");
     }
 
     // The swap orders this start against a claim: either the claim fails, or the next round reads it.

@@ -128,7 +128,7 @@ class BootstrapRecordTest {
         int last = replicas / 2;
         for (int ordinal = 0; ordinal <= last; ordinal++) {
             Files.deleteIfExists(pod(ordinal).dataDir().resolve("sole-member"));
-            assertInstanceOf(PodReply.Denied.class, pod(ordinal).claim(replicas, true));
+            assertInstanceOf(PodReply.Formed.class, pod(ordinal).claim(replicas, true));
         }
         write(SUCCESSOR, LOST);
         Content claim = heartbeat();
@@ -172,7 +172,10 @@ class BootstrapRecordTest {
     private void loseAllVolumes() throws Exception {
         run(3);
         for (int ordinal = 0; ordinal < 3; ordinal++) {
-            assertInstanceOf(PodReply.Denied.class, pod(ordinal).claim(3, true));
+            assertEquals(
+                    ordinal == 2,
+                    assertInstanceOf(PodReply.Formed.class, pod(ordinal).claim(3, true))
+                            .lost());
         }
     }
 
