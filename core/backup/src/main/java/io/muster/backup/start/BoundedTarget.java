@@ -99,7 +99,12 @@ public final class BoundedTarget implements BackupTarget {
             TargetState.Restorable state, Successor successor, DataSettings data, Consumer<String> progress)
             throws IOException, InterruptedException {
         var restore = new StagedRestore(new StagingDir(data), successor, this::advance);
-        return call(() -> restore.of(access(), state.timeline()), RESTORE_STALL, progress);
+        Callable<TargetState.Restorable> work = () -> {
+            try (ObjectStore store = ObjectStore.openForRestore(settings.url(), StagedRestore::warn)) {
+                return restore.of(store, settings.key(), state.timeline());
+            }
+        };
+        return call(work, RESTORE_STALL, progress);
     }
 
     @Override
@@ -115,7 +120,7 @@ public final class BoundedTarget implements BackupTarget {
     @Override
     public void close() {
         closed = true;
-        Optional.ofNullable(access).ifPresent(opened -> opened.store().close());
+        Optional.ofNullable(access).ifPresent(TargetAccess::close);
     }
 
     private TargetAccess access() throws IOException {

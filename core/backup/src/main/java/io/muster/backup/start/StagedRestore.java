@@ -1,5 +1,8 @@
 package io.muster.backup.start;
 
+import io.muster.member.backup.BackupKey;
+import io.muster.backup.store.ObjectStore;
+import java.util.Optional;
 import io.muster.backup.lineage.BackupLineage;
 import io.muster.backup.lineage.LineageReader;
 import io.muster.backup.lineage.LogPrefix;
@@ -26,26 +29,26 @@ record StagedRestore(StagingDir staging, BackupTarget.Successor successor, BoltS
     /// Leaves nothing behind if it fails.
     ///
     /// @param timeline the default, as the caller has read it
-    TargetState.Restorable of(TargetAccess target, String timeline) throws IOException, InterruptedException {
+    TargetState.Restorable of(ObjectStore store, Optional<BackupKey> key, String timeline) throws IOException, InterruptedException {
         try {
-            return restore(target, timeline, staging.create());
+            return restore(store, key, timeline, staging.create());
         } catch (IOException | RuntimeException | InterruptedException e) {
             staging.discard();
             throw e;
         }
     }
 
-    private TargetState.Restorable restore(TargetAccess target, String timeline, Path directory)
+    private TargetState.Restorable restore(ObjectStore store, Optional<BackupKey> key, String timeline, Path directory)
             throws IOException, InterruptedException {
         RestorePoint newest = new RestorePoint.Newest();
-        Catalog catalog = Catalog.read(target.store(), target.key(), "");
-        BackupLineage lineage = new LineageReader(target.store(), target.key()).read();
+        Catalog catalog = Catalog.read(store, key, "");
+        BackupLineage lineage = new LineageReader(store, key).read();
         Inventory inventory = catalog.select(newest);
         if (!inventory.id().toString().equals(timeline)) {
             throw new IOException("the newest state is now in the timeline " + inventory.id() + ", not in " + timeline);
         }
         NewCluster cluster = NewCluster.inPlaceOf(inventory.id().cluster(), successor.self());
-        Rebuild.Reached end = new Rebuild(inventory, newest, true, progress, warning -> LOG.warn("{}", warning))
+        Rebuild.Reached end = new Rebuild(inventory, newest, true, progress, StagedRestore::warn)
                 .intoTargetFor(
                         directory,
                         reached -> (origin, image, v3) -> cluster.withOrigin(origin)
@@ -59,5 +62,9 @@ record StagedRestore(StagingDir staging, BackupTarget.Successor successor, BoltS
                                         successor.history(),
                                         successor.targetSize()));
         return TargetAccess.restorable(lineage, lineage.find(end.timeline()).orElseThrow(), end.index(), end.time());
+    }
+
+    static void warn(String warning) {
+        LOG.warn("{}", warning);
     }
 }

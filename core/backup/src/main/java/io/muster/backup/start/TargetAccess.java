@@ -68,12 +68,8 @@ public final class TargetAccess {
                 .toList());
     }
 
-    ObjectStore store() {
-        return store;
-    }
-
-    Optional<BackupKey> key() {
-        return key;
+    void close() {
+        store.close();
     }
 
     /// The state of a timeline up to an entry.
