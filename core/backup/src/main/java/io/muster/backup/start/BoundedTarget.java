@@ -44,7 +44,7 @@ public final class BoundedTarget implements BackupTarget {
     private volatile @Nullable TargetAccess access;
     private volatile String activity = "";
     private volatile boolean closed;
-    private @Nullable Thread worker;
+    private volatile @Nullable Thread worker;
 
     /// The source of the store.
     public interface Opener {
@@ -149,16 +149,18 @@ public final class BoundedTarget implements BackupTarget {
     // The caller's thread reports, because only it may show what a start waits for.
     private <T> T call(Callable<T> work, Duration stall, Consumer<String> progress)
             throws IOException, InterruptedException {
-        if (worker != null && !worker.join(limit)) {
+        Thread earlier = worker;
+        if (earlier != null && !earlier.join(limit)) {
             throw new IOException("an earlier request still has no response");
         }
         var task = new FutureTask<>(work);
         activeNanos.set(System.nanoTime());
         activity = "";
-        worker = Thread.ofPlatform().name("backup-target").daemon().unstarted(task);
+        Thread thread = Thread.ofPlatform().name("backup-target").daemon().unstarted(task);
         // The S3 client finds its parts there.
-        worker.setContextClassLoader(BoundedTarget.class.getClassLoader());
-        worker.start();
+        thread.setContextClassLoader(BoundedTarget.class.getClassLoader());
+        thread.start();
+        worker = thread;
         try {
             for (long left = stall.toNanos();
                     left > 0;

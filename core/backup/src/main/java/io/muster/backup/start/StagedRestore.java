@@ -1,8 +1,5 @@
 package io.muster.backup.start;
 
-import io.muster.member.backup.BackupKey;
-import io.muster.backup.store.ObjectStore;
-import java.util.Optional;
 import io.muster.backup.lineage.BackupLineage;
 import io.muster.backup.lineage.LineageReader;
 import io.muster.backup.lineage.LogPrefix;
@@ -10,7 +7,9 @@ import io.muster.backup.restore.Catalog;
 import io.muster.backup.restore.Inventory;
 import io.muster.backup.restore.Rebuild;
 import io.muster.backup.restore.RestorePoint;
+import io.muster.backup.store.ObjectStore;
 import io.muster.keyspace.store.RestoredIndex;
+import io.muster.member.backup.BackupKey;
 import io.muster.member.backup.BackupTarget;
 import io.muster.member.backup.TargetState;
 import io.muster.offline.BoltSnapshot;
@@ -19,6 +18,7 @@ import io.muster.storage.StagingDir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +29,8 @@ record StagedRestore(StagingDir staging, BackupTarget.Successor successor, BoltS
     /// Leaves nothing behind if it fails.
     ///
     /// @param timeline the default, as the caller has read it
-    TargetState.Restorable of(ObjectStore store, Optional<BackupKey> key, String timeline) throws IOException, InterruptedException {
+    TargetState.Restorable of(ObjectStore store, Optional<BackupKey> key, String timeline)
+            throws IOException, InterruptedException {
         try {
             return restore(store, key, timeline, staging.create());
         } catch (IOException | RuntimeException | InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.muster.backup.start;
 
+import io.muster.backup.format.AppendOnly;
 import io.muster.backup.store.ObjectStore;
 import io.muster.common.tls.Digests;
 import io.muster.member.backup.BackupKey;
@@ -27,9 +28,9 @@ import javax.crypto.spec.SecretKeySpec;
 /// absent, so nobody without the key can stop a cluster. For one thread at a time.
 public final class SupersessionRecords {
     private static final String FOLDER = "superseded/";
-    private static final int MAX_BYTES = 16 << 10;
-    private static final Pattern TEXT = Pattern.compile(
-            "format=1\nhistory=(\\p{XDigit}{1,16})\nsuccessor=(\\p{XDigit}{1,16})\nproof=(.*)\n", Pattern.DOTALL);
+    private static final int MAX_BYTES = 1024;
+    private static final Pattern TEXT =
+            Pattern.compile("format=1\nhistory=(\\p{XDigit}{1,16})\nsuccessor=(\\p{XDigit}{1,16})\n");
 
     private final ObjectStore store;
     private final Optional<BackupKey> key;
@@ -62,10 +63,10 @@ public final class SupersessionRecords {
             return;
         }
         byte[] text = ("format=1\nhistory=" + Long.toHexString(record.history()) + "\nsuccessor="
-                        + Long.toHexString(record.successor()) + "\nproof=" + record.proof() + "\n")
+                        + Long.toHexString(record.successor()) + "\n")
                 .getBytes(StandardCharsets.UTF_8);
         String name = FOLDER + nameOf(text);
-        store.put(name, out -> out.write(text));
+        AppendOnly.put(store, name, text);
         if (!all().contains(record)) {
             throw new IOException("the object " + name + " was written, but cannot be read back");
         }
@@ -86,9 +87,7 @@ public final class SupersessionRecords {
             throw new IOException("the object " + FOLDER + name + " has a later format; use the version that wrote it");
         }
         return Optional.of(new Supersession(
-                Long.parseUnsignedLong(fields.group(1), 16),
-                Long.parseUnsignedLong(fields.group(2), 16),
-                fields.group(3)));
+                Long.parseUnsignedLong(fields.group(1), 16), Long.parseUnsignedLong(fields.group(2), 16)));
     }
 
     private String nameOf(byte[] text) {

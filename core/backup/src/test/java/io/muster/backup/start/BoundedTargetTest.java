@@ -66,9 +66,9 @@ class BoundedTargetTest {
 
     @Test
     void onlyHoldersOfTheKeyCanSupersede() throws Exception {
-        var genuine = new Supersession(HISTORY, 2, "proof\nin two lines");
-        target("encrypted", Optional.empty()).supersede(new Supersession(3, 4, ""));
-        target("encrypted", otherKey()).supersede(new Supersession(5, 6, ""));
+        var genuine = new Supersession(HISTORY, 2);
+        target("encrypted", Optional.empty()).supersede(new Supersession(3, 4));
+        target("encrypted", otherKey()).supersede(new Supersession(5, 6));
         target("encrypted", key()).supersede(genuine);
         target("encrypted", key()).supersede(genuine);
         assertEquals(List.of(genuine), target("encrypted", key()).superseded());

@@ -1,6 +1,4 @@
 package io.muster.member.backup;
 
 /// The record that a restored history has replaced another one. Members of the old one must not serve again.
-///
-/// @param proof the caller's signature, which the target only stores
-public record Supersession(long history, long successor, String proof) {}
+public record Supersession(long history, long successor) {}

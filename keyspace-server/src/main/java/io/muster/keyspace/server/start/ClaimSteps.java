@@ -21,7 +21,7 @@ record ClaimSteps(StartInput in, HeartbeatReading.Present register) {
         }
         for (long history : claim.superseded()) {
             if (target.superseded().stream().noneMatch(record -> record.history() == history)
-                    && in.need(new StartEffect.RecordSupersession(new Supersession(history, claim.history(), "")))
+                    && in.need(new StartEffect.RecordSupersession(new Supersession(history, claim.history())))
                             instanceof BackupReply.Failed(String reason)) {
                 return blocked("the succession cannot be recorded in the backup target: " + reason);
             }

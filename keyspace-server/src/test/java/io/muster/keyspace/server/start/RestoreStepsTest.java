@@ -267,8 +267,8 @@ class RestoreStepsTest {
                 Named.of("just before its renewal", start -> start.overtaking = Optional.of(CLAIMED)),
                 Named.of(
                         "in the target",
-                        start -> start.backup =
-                                new TargetState.Read(STATE, "", List.of(new Supersession(OLD, RIVAL, "")))));
+                        start ->
+                                start.backup = new TargetState.Read(STATE, "", List.of(new Supersession(OLD, RIVAL)))));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -221,7 +221,7 @@ class HeartbeatJobTest {
         assertFalse(byRegister.isOut() || byTarget.isOut());
 
         claim();
-        target.add(new Supersession(OLD, NEW, ""));
+        target.add(new Supersession(OLD, NEW));
         pass(TIMING.notice());
 
         assertTrue(byRegister.isOut() && byTarget.isOut());
@@ -248,7 +248,7 @@ class HeartbeatJobTest {
         Node old = start(OLD, Role.LEADER);
         stopAfterHeartbeat(old);
         Content backup = stored;
-        target.add(new Supersession(OLD, NEW, ""));
+        target.add(new Supersession(OLD, NEW));
         start(NEW, Role.LEADER);
 
         for (Content content : List.of(new Content("", "0"), backup)) {
