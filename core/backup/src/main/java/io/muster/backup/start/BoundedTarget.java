@@ -63,10 +63,17 @@ public final class BoundedTarget implements BackupTarget {
 
     @Override
     public TargetState read() throws InterruptedException {
+        // Without an automatic restore, an unreadable target holds no bootstrap. So a backup that is only slow,
+        // or is of a later release or another user, must not count as that.
+        List<String> seen = List.of();
         try {
-            return call(() -> access().read());
+            seen = settings.restoreAfter().isZero() ? call(() -> access().folders()) : seen;
+            return call(() -> access().read(), seen.isEmpty() ? limit : PATIENT, _ -> {});
         } catch (IOException e) {
-            return new TargetState.Unreadable(Reason.of(e));
+            return seen.isEmpty()
+                    ? new TargetState.Unreadable(Reason.of(e))
+                    : new TargetState.Read(
+                            new TargetState.Unusable("it cannot be read: " + Reason.of(e), seen), "", List.of());
         }
     }
 

@@ -8,7 +8,6 @@ import io.muster.backup.lineage.BackupOrigin;
 import io.muster.backup.lineage.LineageReader;
 import io.muster.backup.lineage.TimelineSummary;
 import io.muster.backup.store.ObjectStore;
-import io.muster.common.os.Reason;
 import io.muster.member.backup.BackupKey;
 import io.muster.member.backup.Supersession;
 import io.muster.member.backup.TargetState;
@@ -41,22 +40,17 @@ public final class TargetAccess {
     /// @throws IOException if the target is unreadable
     public TargetState.Read read() throws IOException {
         List<Supersession> superseded = supersessions.all();
-        try {
-            BackupLineage lineage = lineages.read();
-            String heartbeat = lineage.timelines().stream()
-                    .map(each -> each.id() + " " + each.end() + " " + each.time())
-                    .sorted()
-                    .collect(Collectors.joining(","));
-            return new TargetState.Read(content(lineage), heartbeat, superseded);
-        } catch (IOException e) {
-            // A backup of a later release or of another user is a backup all the same.
-            List<TimelineId> timelines = TimelineId.in(store);
-            if (timelines.isEmpty()) {
-                throw e;
-            }
-            return new TargetState.Read(
-                    new TargetState.Unusable("it cannot be read: " + Reason.of(e), names(timelines)), "", superseded);
-        }
+        BackupLineage lineage = lineages.read();
+        String heartbeat = lineage.timelines().stream()
+                .map(each -> each.id() + " " + each.end() + " " + each.time())
+                .sorted()
+                .collect(Collectors.joining(","));
+        return new TargetState.Read(content(lineage), heartbeat, superseded);
+    }
+
+    /// The names of the timelines' folders.
+    List<String> folders() throws IOException {
+        return names(TimelineId.in(store));
     }
 
     /// The origin of a cluster that starts empty, and drops these timelines as they are now.

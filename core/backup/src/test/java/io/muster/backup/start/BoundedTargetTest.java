@@ -65,6 +65,24 @@ class BoundedTargetTest {
     }
 
     @Test
+    void aBackupThatIsListedButCannotBeReadIsNotEmpty() throws Exception {
+        String timeline = state(target("plain", Optional.empty())).timeline();
+        Path snapshots = root.resolve("plain/" + timeline + "/snapshots");
+        Files.move(snapshots, root.resolve("elsewhere"));
+        Files.createFile(snapshots);
+        var url = new BackupUrl.Directory(root.resolve("plain").toString());
+        var byHand = new BackupSettings(url, Optional.empty(), Duration.ofSeconds(10), Duration.ZERO, Duration.ZERO, 0);
+
+        TargetState.Content found = content(new BoundedTarget(() -> ObjectStore.open(url, DiskReserve.NONE), byHand));
+
+        assertEquals(
+                List.of(timeline),
+                assertInstanceOf(TargetState.Unusable.class, found).timelines());
+        assertInstanceOf(
+                TargetState.Unreadable.class, target("plain", Optional.empty()).read());
+    }
+
+    @Test
     void onlyHoldersOfTheKeyCanSupersede() throws Exception {
         var genuine = new Supersession(HISTORY, 2);
         target("encrypted", Optional.empty()).supersede(new Supersession(3, 4));

@@ -31,7 +31,7 @@ record BackupAdvice(StartInput in, StartSettings.BackupUse backup, TargetState.C
         return switch (content) {
             // Seconds would make a new line of every round while that cluster runs.
             case TargetState.Restorable state ->
-                subject + " of cluster " + Long.toHexString(state.cluster()) + " from "
+                subject + " of cluster " + Long.toHexString(state.cluster()) + " up to about "
                         + state.time().truncatedTo(ChronoUnit.MINUTES);
             case TargetState.Unusable unusable -> subject + ", but " + unusable.reason();
             case TargetState.Empty _ -> throw new IllegalStateException("an empty backup holds no server");
@@ -59,8 +59,8 @@ record BackupAdvice(StartInput in, StartSettings.BackupUse backup, TargetState.C
                     + command(settings, new InitialCluster(List.of(settings.member(0))));
         }
         InitialCluster initial = ListSteps.initial(in);
-        return startEmpty + run + (initial.members().size() == 1 ? "" : ", and on each other member what it prints")
-                + ": " + command(settings, initial);
+        return startEmpty + run + (initial.members().size() == 1 ? "" : " (each member prints its own command)") + ": "
+                + command(settings, initial);
     }
 
     /// The command that restores this server as one of these members.
