@@ -151,14 +151,14 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Starts stable members that support only this cluster version.
-    static TestCluster startStableAt(int version, Path root, int size, int snapshotCount) {
+    public static TestCluster startStableAt(int version, Path root, int size, int snapshotCount) {
         var cluster = new TestCluster(root, size, snapshotCount, STABLE_ELECTION_TIMEOUT, _ -> new FileDisk());
         cluster.ids().forEach(id -> cluster.limitVersion(id, version));
         return started(cluster);
     }
 
     /// Sets `--max-cluster-version` for a member's next start.
-    void limitVersion(long id, int version) {
+    public void limitVersion(long id, int version) {
         maxVersions.put(id, version);
     }
 

@@ -91,6 +91,24 @@ public record HeadFolder(ObjectStore store, TimelineId id) {
         AppendOnly.put(store, singleName(), Envelope.bytes(Envelope.FORMAT, singleName(), _ -> {}));
     }
 
+    /// Whether the target accepts a new object at the moment.
+    ///
+    /// @param unique differs at each call
+    public boolean acceptsNewObjects(long unique) {
+        String name = folder() + "probe-" + Long.toHexString(unique);
+        try {
+            AppendOnly.put(store, name, new byte[1]);
+        } catch (IOException e) {
+            return false;
+        }
+        try {
+            store.delete(name);
+        } catch (IOException e) {
+            // It stays in a write-once target, where nothing reads it.
+        }
+        return true;
+    }
+
     /// Deletes all but the last few heads. Stops at the first one that the target keeps.
     public void deleteOld() throws IOException {
         deleteAfter(START);

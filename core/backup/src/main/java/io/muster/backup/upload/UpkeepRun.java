@@ -32,6 +32,7 @@ final class UpkeepRun {
     private final BackupSource source;
     private final BackupHealth health;
     private final Timeline timeline;
+    private final Instant began;
     private volatile Head head;
     private volatile long unforkedThrough;
     private volatile boolean forked;
@@ -46,6 +47,7 @@ final class UpkeepRun {
         this.health = health;
         this.timeline = timeline;
         this.head = head;
+        this.began = source.clock().instant();
         this.reportedNanos = source.nanoTime();
     }
 
@@ -131,7 +133,7 @@ final class UpkeepRun {
     }
 
     private Instant cutoff() {
-        return source.clock().instant().minus(source.settings().retention());
+        return began.minus(source.settings().retention());
     }
 
     // Nothing needs old heads, and they are small. So it is no fault if the target keeps them.
@@ -177,7 +179,7 @@ final class UpkeepRun {
 
     private void cleanUp(List<Full> snapshots) {
         try {
-            new Expiry(timeline, source.settings().retention(), source.clock().instant()).run(snapshots);
+            new Expiry(timeline, source.settings().retention(), began).run(snapshots);
             health.succeeded(Job.RETENTION);
         } catch (IOException e) {
             health.failed(Job.RETENTION, e);

@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 final class Uploader {
     private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackup.class);
     private static final Duration MARK_TIMEOUT = Duration.ofSeconds(2);
+    private static final int MAX_REFUSED_REPLACEMENTS = 5;
 
     private final BackupSource source;
     private final Member member;
@@ -39,6 +40,7 @@ final class Uploader {
     private Optional<Head> written = Optional.empty();
     private List<LogPoint> compared = List.of();
     private long markedTerm;
+    private int refusedReplacements;
     private boolean interrupted;
 
     /// What a timeline has after its head, because a writer stopped between two uploads.
@@ -319,7 +321,15 @@ final class Uploader {
 
     private Head write(Timeline timeline, Head content) throws IOException {
         Head head = stamped(content, upkeep.isRestorable(timeline, content), content.isAppendOnly());
-        timeline.put(head);
+        try {
+            timeline.put(head);
+        } catch (IOException e) {
+            boolean refused = !head.isAppendOnly()
+                    && timeline.heads().acceptsNewObjects(source.clock().millis() ^ member.id());
+            refusedReplacements = refused ? refusedReplacements + 1 : 0;
+            throw e;
+        }
+        refusedReplacements = 0;
         noteWritten(timeline, head);
         return head;
     }
@@ -350,7 +360,9 @@ final class Uploader {
         source.log().keepFrom(head.index());
     }
 
+    // Members of 0.3.0 need format 1, but they cannot use a target that keeps the first head either.
     private boolean appendsOnly() {
-        return Feature.APPEND_ONLY_BACKUP.isIn(member.cluster().version());
+        return Feature.APPEND_ONLY_BACKUP.isIn(member.cluster().version())
+                || refusedReplacements >= MAX_REFUSED_REPLACEMENTS;
     }
 }

@@ -102,6 +102,8 @@ class ObjectStoreTest {
                 store.put("t/f/" + name, _ -> {});
             }
             assertEquals(all.subList(3, 1015), names(store, "1002", "2015"));
+            assertEquals(all.subList(3, 11), store.first("t/f/", "1002", 8));
+            assertEquals(List.of("2019"), store.first("t/f/", "2018", 8));
             store.delete("t/f/1001");
             store.delete("t/f/1001");
             assertEquals(List.of("1000", "1002"), names(store, "0", "1003"));

@@ -46,6 +46,7 @@ final class BackedUpCluster implements AutoCloseable {
     volatile Duration clockAhead = Duration.ZERO;
     Duration retention = Duration.ZERO;
     Optional<BackupKey> key = Optional.empty();
+    BackupHost host = BackupHost.SYSTEM;
 
     private final Path root;
     private final Map<Long, BackupService.Running> backups = new TreeMap<>();
@@ -54,9 +55,14 @@ final class BackedUpCluster implements AutoCloseable {
     record State(StoreImage v2, MvccStore v3) {}
 
     BackedUpCluster(Path root, int size) throws IOException {
+        this(root, root, TestCluster.start(root, size, 50));
+    }
+
+    /// @param owner the root of the cluster whose target this one uses
+    BackedUpCluster(Path root, Path owner, TestCluster members) throws IOException {
         this.root = root;
-        this.target = Files.createSymbolicLink(root.resolve("link"), Files.createDirectories(root.resolve("backup")));
-        this.members = TestCluster.start(root, size, 50);
+        this.target = Files.createSymbolicLink(root.resolve("link"), Files.createDirectories(owner.resolve("backup")));
+        this.members = members;
     }
 
     void startBackup(long id) {
@@ -64,7 +70,7 @@ final class BackedUpCluster implements AutoCloseable {
                 new BackupUrl.Directory(target.toString()), key, Duration.ofMillis(400), retention, Duration.ZERO, 0);
         backups.put(
                 id,
-                new ContinuousBackup.Service()
+                new ContinuousBackup.Service(host)
                         .start(members.member(id), "", settings, this::now, new SimpleMeterRegistry()));
     }
 

@@ -231,6 +231,12 @@ class ServerConfigTest {
                 .contains("--initial-cluster-token 'etcd-cluster'"));
     }
 
+    @Test
+    void theLogIsKeptOnlyForABackup() throws StartFailure {
+        assertEquals(1L << 30, parse("--backup-url=/backup").data().retention().backupBytes());
+        assertEquals(0, parse().data().retention().backupBytes());
+    }
+
     private static ServerConfig parse(String... args) throws StartFailure {
         return ServerConfig.parse(List.of(args), Map.of());
     }
