@@ -116,7 +116,6 @@ final class BranchSorter {
                 .mapToLong(each -> each.getKey().index())
                 .max()
                 .orElse(0);
-        List<Head> heads = timeline.heads().recent();
         List<Branch> branches = new ArrayList<>();
         for (Log log : logs) {
             // By its first own object, a branch keeps its name while it grows.
@@ -129,7 +128,7 @@ final class BranchSorter {
                     timeline.id()
                             .withBranch(String.format(
                                     Locale.ROOT, "%08x", first.name().hashCode())),
-                    heads.stream().filter(head -> points.contains(head.point())).findFirst(),
+                    timeline.heads().newestAt(points),
                     log.oldestFirst(Full.class),
                     log.oldestFirst(Changes.class),
                     shared));

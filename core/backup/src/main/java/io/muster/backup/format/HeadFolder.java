@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,7 +20,7 @@ import java.util.regex.Pattern;
 /// the newest among any number, and a stale writer cannot move the end back. Format 1 replaces the object `head`.
 public record HeadFolder(ObjectStore store, TimelineId id) {
     private static final int RECENT = 8;
-    private static final int DELETED_PER_LISTING = 500;
+    private static final int LISTED = 500;
     private static final int MAX_BYTES = 4096;
     private static final int ATTEMPTS = 3;
     // Sorts before the names of heads, and after those of hidden files.
@@ -52,17 +53,20 @@ public record HeadFolder(ObjectStore store, TimelineId id) {
         return newest(new ArrayList<>());
     }
 
-    /// The last few heads that are sound, newest first.
-    List<Head> recent() throws IOException {
-        List<Head> heads = new ArrayList<>();
-        for (Name name : recentNames()) {
-            try {
-                heads.add(Head.read(open(folder() + name.text)));
-            } catch (DamagedObject e) {
-                // The others still tell where their logs end.
-            }
+    /// The newest head of one of several logs, unless it is missing or damaged.
+    ///
+    /// @param points where that log's objects end
+    Optional<Head> newestAt(Set<LogPoint> points) throws IOException {
+        long end = points.stream().mapToLong(LogPoint::index).max().orElse(0);
+        Optional<Name> found = store.first(folder(), BackupObject.sortKey(Long.MAX_VALUE - end), LISTED).stream()
+                .flatMap(name -> parse(name).stream())
+                .filter(name -> points.contains(name.point))
+                .findFirst();
+        try {
+            return found.isEmpty() ? Optional.empty() : Optional.of(Head.read(open(folder() + found.get().text)));
+        } catch (DamagedObject e) {
+            return Optional.empty();
         }
-        return heads;
     }
 
     /// Whether no head has been written, not even a damaged one.
@@ -136,14 +140,14 @@ public record HeadFolder(ObjectStore store, TimelineId id) {
         }
         String after = bound.compareTo(kept.getLast().text) > 0 ? bound : kept.getLast().text;
         for (boolean more = true; more; ) {
-            List<String> names = store.first(folder(), after, DELETED_PER_LISTING);
+            List<String> names = store.first(folder(), after, LISTED);
             for (String name : names) {
                 if (parse(name).isPresent()) {
                     store.delete(folder() + name);
                 }
                 after = name;
             }
-            more = names.size() == DELETED_PER_LISTING;
+            more = names.size() == LISTED;
         }
     }
 

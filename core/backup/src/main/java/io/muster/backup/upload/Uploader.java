@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 final class Uploader {
     private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackup.class);
     private static final Duration MARK_TIMEOUT = Duration.ofSeconds(2);
+    private static final int ROUNDS_BETWEEN_SEARCHES = 12;
     private static final int MAX_REFUSED_REPLACEMENTS = 5;
 
     private final BackupSource source;
@@ -40,6 +41,7 @@ final class Uploader {
     private Optional<Head> written = Optional.empty();
     private List<LogPoint> compared = List.of();
     private long markedTerm;
+    private int roundsUntilSearch;
     private int refusedReplacements;
     private boolean interrupted;
 
@@ -82,10 +84,10 @@ final class Uploader {
         return done;
     }
 
-    // The other timelines are not read while this one is evidently in use.
+    // While this timeline is in use, the others are rarely read: a member that stepped in may have begun a later one.
     private Optional<Found> find(boolean searchAll, boolean last) throws IOException, InterruptedException {
         Optional<TimelineId> known = continued.map(Timeline::id).filter(search.first()::sharesHistoryWith);
-        if (!searchAll && known.isPresent()) {
+        if (!searchAll && known.isPresent() && roundsUntilSearch-- > 0) {
             Optional<Found> found = search.read(known.get());
             Optional<Head> head = found.map(Found::head);
             if ((source.leads() ? turn.isOwn(head) : turn.isAdvancedByOther(head))
@@ -93,6 +95,7 @@ final class Uploader {
                 return found;
             }
         }
+        roundsUntilSearch = ROUNDS_BETWEEN_SEARCHES;
         return search.run(!last);
     }
 
@@ -230,6 +233,7 @@ final class Uploader {
         timeline.begin(head);
         noteWritten(timeline, head);
         markedTerm = 0;
+        roundsUntilSearch = 1;
         continued = Optional.of(timeline);
         LOG.info(
                 "beginning the backup timeline {} at {}, because {}",

@@ -83,6 +83,24 @@ class TimelineFolderTest {
     }
 
     @Test
+    void aBranchHasItsOwnHeadBehindThoseOfALongerOne() throws IOException {
+        put(ONE, 1, 10, true);
+        put(ONE, 11, 15, true);
+        put(OTHER, 11, 20, true);
+        timeline.put(head(15, 1));
+        for (int sequence = 1; sequence < 10; sequence++) {
+            Head head = head(20, sequence);
+            timeline.put(head.movedTo(new LogPoint(20, 1020), head.time(), 0, head.lastWrite()));
+        }
+
+        assertEquals(
+                List.of(new LogPoint(20, 1020), new LogPoint(15, 15)),
+                timeline.branches().stream()
+                        .map(branch -> branch.head().orElseThrow().point())
+                        .toList());
+    }
+
+    @Test
     void changesBeyondTheHeadCount() throws IOException {
         put(ONE, 1, 10, true);
         timeline.begin(head(10, 1));

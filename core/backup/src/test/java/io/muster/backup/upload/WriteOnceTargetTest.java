@@ -55,8 +55,14 @@ class WriteOnceTargetTest {
             List<String> oldHeads = objects(cluster, "/heads/");
             Full second = awaitSnapshotOnDay(cluster, 2).snapshots().getLast();
             assertTrue(objects(cluster, "/heads/").containsAll(oldHeads));
-            rules.locked = name -> name.contains("/heads/") && millisOf(name) >= second.time().toEpochMilli();
-            Eventually.await("newer heads", () -> objects(cluster, "/heads/").stream().filter(rules.locked).count() > 9);
+            rules.locked = name ->
+                    name.contains("/heads/") && millisOf(name) >= second.time().toEpochMilli();
+            Eventually.await(
+                    "newer heads",
+                    () -> objects(cluster, "/heads/").stream()
+                                    .filter(rules.locked)
+                                    .count()
+                            > 9);
 
             Inventory kept = awaitSnapshotOnDay(cluster, 6);
 
