@@ -97,7 +97,7 @@ record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
         });
     }
 
-    private static RestorePoint point(Arguments line) throws CommandFailure {
+    static RestorePoint point(Arguments line) throws CommandFailure {
         if (line.isGiven(BackupVerbs.REVISION)) {
             long revision = line.number(BackupVerbs.REVISION);
             if (line.isGiven(BackupVerbs.TIME)) {

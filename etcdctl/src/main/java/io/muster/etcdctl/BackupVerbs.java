@@ -30,7 +30,7 @@ final class BackupVerbs {
         restore.addAll(SnapshotVerbs.RESTORE_FLAGS);
         return V3Command.group(
                 "backup",
-                "list, verify and restore a continuous backup",
+                "list, verify and restore a continuous backup, or undelete keys from it",
                 V3Command.leaf("list", "print the periods that can be restored", "", source, run -> commands(
                                         run, terminal)
                                 .list())
@@ -48,7 +48,8 @@ final class BackupVerbs {
                                 "",
                                 restore,
                                 run -> commands(run, terminal).restore())
-                        .printingText());
+                        .printingText(),
+                UndeleteVerb.command(terminal));
     }
 
     /// A line up to the options that only the copy of a data directory has, whose values may look like subcommands.

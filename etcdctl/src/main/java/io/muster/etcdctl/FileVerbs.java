@@ -55,7 +55,7 @@ final class FileVerbs {
 
     static final Verb BACKUP = new Verb.Leaf(
             "backup",
-            "back up a member's data directory; the copy starts a new single-member cluster. For --backup-url, use backup list, verify or restore",
+            "back up a member's data directory; the copy starts a new single-member cluster. For --backup-url, use backup list, verify, restore or undelete",
             "",
             List.of(DATA_DIR, WAL_DIR, BACKUP_DIR, BACKUP_WAL_DIR, WITH_V3),
             FileVerbs::backup);

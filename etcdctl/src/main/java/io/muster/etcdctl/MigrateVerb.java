@@ -21,7 +21,7 @@ final class MigrateVerb {
     private static final Flag PRUNE = Flag.toggle("prune", "delete the v3 keys under the prefix that v2 lacks");
     private static final Flag SKIP_HIDDEN =
             Flag.toggle("skip-hidden", "omit hidden keys; needs neither the root role nor a Muster member");
-    private static final Flag V2_USER = Flag.text("v2-user", "user[:password] for the v2 API (default: --user)");
+    static final Flag V2_USER = Flag.text("v2-user", "user[:password] for the v2 API (default: --user)");
 
     private MigrateVerb() {}
 
@@ -51,7 +51,7 @@ final class MigrateVerb {
         return new Migration(v2, V3Calls.of(run.client()), options, run.host()).run();
     }
 
-    private static Cluster v2Cluster(Invocation run) throws CommandFailure {
+    static Cluster v2Cluster(Invocation run) throws CommandFailure {
         V3Options options = run.options();
         String user = run.line().text(V2_USER);
         if (user.isEmpty()) {

@@ -59,7 +59,8 @@ class BackupCommandsTest {
         assertContains("revision 2", restore("--time=" + before.atOffset(ZoneOffset.ofHours(2))));
         try (Server restored = member("restored")) {
             try (Server live = new Server(root.resolve("live"))) {
-                assertEquals("1\n", restored.ok("make-mirror --once --prefix /app/ " + live.url()));
+                assertEquals("/app/a\n1\n", restored.ok("get --prefix /app/"));
+                live.ok("backup undelete --prefix /app/ --time " + before + " " + url());
                 assertEquals("/app/a\n1\n", live.ok("get --prefix /app/"));
             }
             // The restored cluster succeeds the first one. An empty one does not.
@@ -140,7 +141,7 @@ class BackupCommandsTest {
     }
 
     /// A member in this process. The embedded library has no backup.
-    private static final class Server implements AutoCloseable {
+    static final class Server implements AutoCloseable {
         private final RunningServer server;
 
         Server(Path directory, String... flags) throws Exception {

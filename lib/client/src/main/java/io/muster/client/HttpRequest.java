@@ -64,7 +64,7 @@ public record HttpRequest(
     }
 
     /// The same request with another path and query.
-    HttpRequest to(String otherTarget) {
+    public HttpRequest to(String otherTarget) {
         return new HttpRequest(method, otherTarget, contentType, body, shownBody, longPoll, idempotent);
     }
 

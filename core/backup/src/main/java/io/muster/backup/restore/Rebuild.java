@@ -57,6 +57,11 @@ public record Rebuild(
         void take(String origin, StoreImage image, @Nullable V3Dump v3) throws IOException;
     }
 
+    /// The user of a verified state whose stores are still open.
+    public interface Reader<T> {
+        T read(PastState state) throws IOException, InterruptedException;
+    }
+
     private record Base(Chain chain, V3Mark mark) {}
 
     private record Applied(Instant time, long index) {}
@@ -73,6 +78,16 @@ public record Rebuild(
     /// The same for a target that depends on the state that was reached.
     public Reached intoTargetFor(Path room, Function<Reached, Target> targets)
             throws IOException, InterruptedException {
+        return read(room, past -> {
+            Target target = targets.apply(past.reached());
+            past.stores()
+                    .passTo((image, dump) -> target.take(past.origin(), image, dump == null ? null : observed(dump)));
+            return past.reached();
+        });
+    }
+
+    /// Like [#into], for a reader of single keys or of the log that follows.
+    public <T> T read(Path room, Reader<T> reader) throws IOException, InterruptedException {
         if (inventory.head().isPresent()) {
             inventory.timeline().requireKeyOf(inventory.head().get());
         } else if (point instanceof RestorePoint.Newest) {
@@ -93,10 +108,7 @@ public record Rebuild(
             Applied end = apply(base.chain, loaded.state);
             var reached =
                     new Reached(inventory.id(), end.time, loaded.state.revision(), loaded.state.v2Index(), end.index);
-            Target target = targets.apply(reached);
-            loaded.state.passTo(
-                    (image, dump) -> target.take(loaded.origin, image, dump == null ? null : observed(dump)));
-            return reached;
+            return reader.read(new PastState(inventory, base.chain.snapshot(), loaded.origin, loaded.state, reached));
         }
     }
 

@@ -61,6 +61,14 @@ public final class LogReplay {
         return v2.index();
     }
 
+    public Store v2() {
+        return v2;
+    }
+
+    public MvccStore v3() {
+        return v3;
+    }
+
     /// Deletes the compacted history.
     public void purge() {
         boolean more = true;
