@@ -5,18 +5,26 @@ import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.Member;
 import io.muster.member.peer.MemberFigures;
-import io.muster.member.peer.Vitals;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// The [LocalMember] of production.
-record RaftMember(Member member) implements LocalMember {
+final class RaftMember implements LocalMember {
     private static final Duration QUORUM_LIMIT = Duration.ofSeconds(3);
     // A member that hangs must not delay the heartbeat.
     private static final Duration SETTINGS_LIMIT = Duration.ofSeconds(1);
+
+    private final Member member;
+    // Whether each member that responds would stay out. A late response counts for the next heartbeat.
+    private final Map<Long, Boolean> staysOut = new ConcurrentHashMap<>();
+
+    RaftMember(Member member) {
+        this.member = member;
+    }
 
     @Override
     public Role role() {
@@ -46,19 +54,14 @@ record RaftMember(Member member) implements LocalMember {
     private CompletableFuture<Optional<Confirmed>> survey() {
         long index = member.status().index();
         List<MemberInfo> members = member.members();
-        List<CompletableFuture<Optional<Vitals>>> asked =
-                members.stream().map(this::vitalsOf).toList();
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).thenApply(_ -> {
-            List<String> lacking = new ArrayList<>();
-            boolean complete = true;
-            for (int i = 0; i < members.size(); i++) {
-                MemberInfo each = members.get(i);
-                Optional<Vitals> vitals = asked.get(i).join();
-                complete &= vitals.isPresent() || each.id() == member.id();
-                if (vitals.filter(found -> !found.staysOut()).isPresent()) {
-                    lacking.add(each.name().isEmpty() ? each.hexId() : each.name());
-                }
-            }
+        List<MemberInfo> others =
+                members.stream().filter(each -> each.id() != member.id()).toList();
+        staysOut.keySet().retainAll(others.stream().map(MemberInfo::id).toList());
+        CompletableFuture<Boolean> asked = CompletableFuture.allOf(
+                        others.stream().map(this::ask).toArray(CompletableFuture[]::new))
+                .thenApply(_ -> true);
+        return within(SETTINGS_LIMIT, asked, false).thenApply(_ -> {
+            Map<Long, Boolean> known = Map.copyOf(staysOut);
             return Optional.of(new Confirmed(
                     member.clusterId(),
                     index,
@@ -67,18 +70,18 @@ record RaftMember(Member member) implements LocalMember {
                     peerUrls(members.stream()
                             .filter(each -> each.id() == member.id())
                             .toList()),
-                    obstacle(lacking),
-                    complete));
+                    obstacle(others.stream()
+                            .filter(each -> !known.getOrDefault(each.id(), true))
+                            .map(each -> each.name().isEmpty() ? each.hexId() : each.name())
+                            .toList()),
+                    others.stream().allMatch(each -> known.containsKey(each.id()))));
         });
     }
 
-    private CompletableFuture<Optional<Vitals>> vitalsOf(MemberInfo other) {
-        return other.id() == member.id()
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : within(
-                        SETTINGS_LIMIT,
-                        member.figures(other).thenApply(figures -> figures.map(MemberFigures::vitals)),
-                        Optional.empty());
+    private CompletableFuture<Void> ask(MemberInfo other) {
+        return member.figures(other).thenAccept(figures -> figures.map(MemberFigures::vitals)
+                .ifPresentOrElse(
+                        vitals -> staysOut.put(other.id(), vitals.staysOut()), () -> staysOut.remove(other.id())));
     }
 
     private Optional<Obstacle> obstacle(List<String> lacking) {
