@@ -3,6 +3,7 @@ package io.muster.keyspace.server;
 import io.muster.common.os.Reason;
 import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.start.ResumedMember;
 import io.muster.keyspace.server.start.StartStep;
 import io.muster.storage.SupersededMark;
 import java.io.IOException;
@@ -23,10 +24,7 @@ final class OwnSupersession {
     }
 
     static String explain(Path dataDir) {
-        return "this member stays out: new machines have restored its cluster from the backup. Its data stays in "
-                + dataDir + ", and may have writes that the restored cluster lacks. etcdctl backup list shows those"
-                + " that were uploaded, and etcdctl backup --data-dir " + dataDir
-                + " --backup-dir COPY saves all of them. To join the restored cluster, move that directory away";
+        return ResumedMember.explainSuperseded(dataDir);
     }
 
     /// A failure is only logged, because the next start reads the records again.

@@ -145,6 +145,11 @@ final class ProcessHost implements StartHost, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<Void> markSuperseded() {
+        return change(() -> OwnSupersession.record(config.dataDir()));
+    }
+
+    @Override
     public CompletableFuture<Void> setDataAside() {
         return change(files::setAside);
     }

@@ -22,8 +22,12 @@ record BackupAdvice(StartInput in, StartSettings.BackupUse backup, TargetState.C
     static String inPod(StartInput in, PodSettings pod) {
         return "To restore, run this for one pod only: " + pod.kubectl() + " exec "
                 + in.settings().name() + " -- "
-                + command(
-                        in.settings(), new InitialCluster(List.of(in.settings().member(0))));
+                + restoreAlone(in);
+    }
+
+    /// The command that restores this server as the only member.
+    static String restoreAlone(StartInput in) {
+        return command(in.settings(), new InitialCluster(List.of(in.settings().member(0))));
     }
 
     private String finding() {

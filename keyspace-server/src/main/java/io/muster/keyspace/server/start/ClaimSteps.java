@@ -40,7 +40,7 @@ record ClaimSteps(StartInput in, HeartbeatReading.Present register) {
         // A member that was only cut off may have uploaded more before it stopped.
         var source = new RestoreSource(claim, target);
         Optional<String> obstacle =
-                source.objection().or(() -> Staging.obstacle(in, source.state().orElseThrow(), size));
+                source.mismatch().or(() -> Staging.obstacle(in, source.state().orElseThrow(), size));
         if (obstacle.isPresent()) {
             return new StartStep.Wait(cause, reason(obstacle.get()), PAUSE);
         }

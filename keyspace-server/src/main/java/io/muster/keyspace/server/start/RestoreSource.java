@@ -22,8 +22,14 @@ record RestoreSource(ClusterHeartbeat heartbeat, TargetState.Read target) {
 
     /// Why only an operator may choose what to restore.
     Optional<String> objection() {
+        return mismatch().or(() -> state().flatMap(this::age));
+    }
+
+    /// The same without the age of the state, for a server that has checked that before its claim.
+    Optional<String> mismatch() {
         if (!heartbeat.restorable()) {
-            return Optional.of("the cluster may have had members of a release that would not stay out afterwards");
+            return Optional.of(
+                    "an old member might not stay out, because it had an earlier release, lacked --backup-restore-after, or never started");
         }
         if (state().isEmpty()) {
             return Optional.of(
@@ -37,8 +43,14 @@ record RestoreSource(ClusterHeartbeat heartbeat, TargetState.Read target) {
                     + Long.toHexString(heartbeat.clusterId()) + " with history "
                     + Long.toHexString(heartbeat.history()));
         }
+        return Optional.empty();
+    }
+
+    // Each history has its own indexes.
+    private Optional<String> age(TargetState.Restorable state) {
+        boolean complete = state.history() == heartbeat.history() && state.index() >= heartbeat.index();
         Duration lag = Duration.between(state.time(), heartbeat.time());
-        return state.index() < heartbeat.index() && lag.compareTo(heartbeat.restoreAfter()) > 0
+        return !complete && lag.compareTo(heartbeat.restoreAfter()) > 0
                 ? Optional.of("the backup ends at " + state.time() + ", but the cluster ran until " + heartbeat.time())
                 : Optional.empty();
     }

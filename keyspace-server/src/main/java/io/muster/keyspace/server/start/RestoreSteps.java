@@ -256,7 +256,8 @@ record RestoreSteps(StartInput in, HeartbeatReading.Present register, int size, 
                 SILENT + ", and the backup is not restored automatically: " + reason
                         + (in.settings().join() instanceof StartSettings.Joining.Pod pod
                                 ? ". Wait for the pods that have a volume left. " + BackupAdvice.inPod(in, pod.pod())
-                                : ". Start the members or, if they are lost, run etcdctl backup list and etcdctl backup restore"),
+                                : ". Start the members or, if they are lost, see etcdctl backup list, and run this on one machine, as the server's user: "
+                                        + BackupAdvice.restoreAlone(in)),
                 PAUSE_MAX);
     }
 

@@ -30,6 +30,14 @@ public record ResumedMember(StartSettings settings, MemberIdentity identity) {
                 + ". To rejoin, run node-agent join, or start it with --join and an empty data directory";
     }
 
+    /// Why a member whose history is superseded does not run, and what to do.
+    public static String explainSuperseded(Path dataDir) {
+        return "this member stays out: new machines have restored its cluster from the backup. Its data stays in "
+                + dataDir + ", and may have writes that the restored cluster lacks. etcdctl backup list shows those"
+                + " that were uploaded, and etcdctl backup --data-dir " + dataDir
+                + " --backup-dir COPY saves all of them. To join the restored cluster, move that directory away";
+    }
+
     /// Why the member would start, but stay cut off.
     public Optional<String> objection() {
         if (settings.forceNewCluster()

@@ -79,6 +79,13 @@ public sealed interface StartEffect<A> extends StartRequest<A> {
         }
     }
 
+    record MarkSuperseded() implements StartEffect<MarkSuperseded> {
+        @Override
+        public CompletableFuture<MarkSuperseded> sendTo(StartHost host) {
+            return host.markSuperseded().thenApply(_ -> this);
+        }
+    }
+
     record SetDataAside() implements StartEffect<SetDataAside> {
         @Override
         public CompletableFuture<SetDataAside> sendTo(StartHost host) {

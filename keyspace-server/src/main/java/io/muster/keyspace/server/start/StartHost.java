@@ -46,6 +46,9 @@ public interface StartHost {
 
     CompletableFuture<Void> markRemoved();
 
+    /// The program refuses every later start on this data, before its start sequence.
+    CompletableFuture<Void> markSuperseded();
+
     /// Moves the stored member away, together with its mark of removal.
     CompletableFuture<Void> setDataAside();
 

@@ -5,6 +5,7 @@ import io.muster.keyspace.server.succession.HeartbeatWrite;
 import io.muster.member.backup.Supersession;
 import io.muster.member.backup.TargetState;
 import io.muster.member.cluster.RunningCluster;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -30,7 +31,7 @@ final class SuccessionCheck {
                         && present.heartbeat().supersedes(history))
                 || (target instanceof TargetState.Read read
                         && read.superseded().stream().map(Supersession::history).anyMatch(id -> id == history))) {
-            return Optional.of(superseded(in, member, history));
+            return Optional.of(superseded(in, member));
         }
         if (reading instanceof HeartbeatReading.Present present
                 && present.heartbeat().clusterId() == member.identity().clusterId()) {
@@ -56,19 +57,21 @@ final class SuccessionCheck {
         return member.restored() && in.need(new StartQuery.ReadHistory()).hasId();
     }
 
-    private static StartStep superseded(StartInput in, LocalData.StoredMember member, long history) {
+    private static StartStep superseded(StartInput in, LocalData.StoredMember member) {
         if (isSuccessor(in, member)) {
             in.report(StartStep.Level.WARNING, "another server has restored the backup before this one could serve it");
             return in.change(new StartEffect.SetDataAside());
         }
-        String finding = "this member stays out: a cluster that was restored from the backup has succeeded its history "
-                + Long.toHexString(history) + ". Its data stays in "
-                + in.settings().dataDir()
-                + ", and may have writes that the backup lacked";
-        return in.settings().join() instanceof StartSettings.Joining.Pod pod
-                ? PodSteps.stayOut(pod.pod(), finding)
-                : new StartStep.Refuse(
-                        StartStep.Refuse.FINAL, finding + ". To join the restored cluster, move that directory away");
+        Path dataDir = in.settings().dataDir();
+        if (in.settings().join() instanceof StartSettings.Joining.Pod pod) {
+            return PodSteps.stayOut(
+                    pod.pod(),
+                    "this member stays out: a cluster that was restored from the backup has succeeded its own. Its data stays in "
+                            + dataDir + ", and may have writes that the backup lacked");
+        }
+        // A later start may be unable to read the record.
+        var _ = in.need(new StartEffect.MarkSuperseded());
+        return new StartStep.Refuse(StartStep.Refuse.FINAL, ResumedMember.explainSuperseded(dataDir));
     }
 
     // The swap orders this start against a claim: either the claim fails, or the next round reads it.

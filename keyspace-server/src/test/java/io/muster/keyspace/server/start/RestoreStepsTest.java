@@ -113,13 +113,17 @@ class RestoreStepsTest {
                         start -> start.heartbeat = new HeartbeatReading.Unreadable("503")),
                 obstacle("no heartbeat", start -> start.heartbeat = new HeartbeatReading.Absent(content)),
                 obstacle("forged", start -> start.heartbeat = new HeartbeatReading.Unverified("forged", content)),
-                obstacle("would not stay out", start -> start.heartbeat = present(heartbeat(PERIOD, false))),
+                obstacle("might not stay out", start -> start.heartbeat = present(heartbeat(PERIOD, false))),
                 obstacle("for 3600 s", start -> start.heartbeat = present(heartbeat(Duration.ofHours(1), true))),
                 obstacle("two branches", start -> holds(start, new TargetState.Unusable("two branches", List.of()))),
                 obstacle("no state", start -> holds(start, new TargetState.Empty(Optional.empty()))),
                 obstacle("is not that of cluster", start -> holds(start, state(CLUSTER + 1, OLD, 100, END))),
                 obstacle("with history 4d", start -> holds(start, state(CLUSTER, ANCESTOR, 100, END))),
                 obstacle("the backup ends at", start -> holds(start, state(CLUSTER, OLD, 99, END.minusSeconds(41)))),
+                obstacle("but the cluster ran until", start -> {
+                    start.heartbeat = present(CLAIMED);
+                    holds(start, state(CLUSTER, OLD, 500, END.minusSeconds(41)));
+                }),
                 obstacle("damaged", start -> start.staging = _ -> new BackupReply.Failed("damaged")));
     }
 
@@ -280,6 +284,7 @@ class RestoreStepsTest {
         var refusal = assertInstanceOf(StartStep.Refuse.class, start.runAMinute());
 
         assertEquals(StartStep.Refuse.FINAL, refusal.exitCode());
+        assertTrue(start.effects.contains(new StartEffect.MarkSuperseded()));
         assertFalse(start.effects.contains(new StartEffect.SetDataAside()));
     }
 

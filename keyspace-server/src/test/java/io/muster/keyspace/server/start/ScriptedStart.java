@@ -156,6 +156,7 @@ final class ScriptedStart {
             case StartEffect.InstallRestore _,
                     StartEffect.Withdraw _,
                     StartEffect.MarkRemoved _,
+                    StartEffect.MarkSuperseded _,
                     StartEffect.SetDataAside _ -> request;
             default -> throw new AssertionError("unexpected " + request);
         };
