@@ -198,6 +198,18 @@ tests:
           - {labels: '{alertname="BackupBehind",instance="a"}', value: 1}
           - {labels: '{alertname="BackupFailing",instance="a"}', value: 1}
 
+  - name: a backup with writes that a lacks, and that b lacked until they were dropped
+    interval: 1m
+    input_series:
+      - {series: 'muster_backup_conflicting_timelines{job="muster",instance="a"}', values: 0x4 2x5}
+      - {series: 'muster_condition{job="muster",instance="a",check="backup-conflict"}', values: 0x4 2x5}
+      - {series: 'muster_backup_conflicting_timelines{job="muster",instance="b"}', values: 1x4 0x5}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="BackupConflict",instance="a"}', value: 1}
+
   - name: a lost token on a, a dead job on b, and an open port and a short failure on c
     interval: 1m
     input_series:

@@ -129,8 +129,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps failing to write or clean up its backup"
           action: "Run etcdctl doctor, which names the target's error."
+      - alert: BackupConflict
+        expr: muster_backup_conflicting_timelines > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The backup of {{ $labels.instance }} has writes that the cluster lacks, or would restore another state"
+          action: "Run etcdctl doctor, which names the timelines. Restore the right one, or give up the others with etcdctl backup drop."
       - alert: ConditionIsError
-        expr: muster_condition == 2
+        expr: muster_condition{check!="backup-conflict"} == 2
         for: 1m
         labels: {severity: critical}
         annotations:

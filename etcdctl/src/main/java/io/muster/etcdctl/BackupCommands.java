@@ -1,7 +1,13 @@
 package io.muster.etcdctl;
 
+import io.muster.backup.lineage.BackupLineage;
+import io.muster.backup.lineage.BackupOrigin;
+import io.muster.backup.lineage.LineageText;
+import io.muster.backup.lineage.TimelineDrop;
+import io.muster.backup.lineage.TimelineSummary;
 import io.muster.backup.restore.Catalog;
 import io.muster.backup.restore.Inventory;
+import io.muster.backup.restore.LateRestore;
 import io.muster.backup.restore.ObjectCheck;
 import io.muster.backup.restore.Rebuild;
 import io.muster.backup.restore.RestorePoint;
@@ -16,6 +22,7 @@ import io.muster.etcdctl.v3.Invocation;
 import io.muster.etcdctl.v3.V3Options;
 import io.muster.keyspace.wire.MalformedBytesException;
 import io.muster.member.backup.BackupKey;
+import io.muster.offline.NewCluster;
 import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,9 +34,15 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 
-/// `backup list`, `verify` and `restore`. They need no running member.
+/// `backup list`, `verify`, `restore` and `drop`. They need no running member.
 record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
     private static final ExitCode ONLY_PAST_IS_DAMAGED = new ExitCode(3);
+    // Three heads at the default lag.
+    private static final Duration SIGN_OF_LIFE_TIMEOUT = Duration.ofSeconds(15);
+
+    private interface StoreWork {
+        void on(ObjectStore store, Optional<BackupKey> key) throws IOException, CommandFailure, InterruptedException;
+    }
 
     private interface Work {
         void on(Catalog catalog, FileProgress progress) throws IOException, CommandFailure, InterruptedException;
@@ -69,7 +82,7 @@ record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
             terminal.printLine("Verified "
                     + (inventory.snapshots().size() + inventory.changes().size()) + " objects, and rebuilt " + reached);
             if (catalog.timelines().size() > 1) {
-                warn("earlier timelines were not read; verify them with --timeline");
+                warn("the other timelines were not read; verify them with --timeline");
             }
         });
     }
@@ -79,21 +92,84 @@ record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
         SnapshotVerbs.Destination to = SnapshotVerbs.destination(run, terminal);
         DataDirCommands directories = new DataDirCommands(terminal, to.options().replace());
         return perform((catalog, progress) -> {
-            var rebuild =
-                    new Rebuild(catalog.select(point), point, !to.options().skipHashCheck(), progress::at, this::warn);
-            catalog.alternativesTo(rebuild.inventory()).ifPresent(this::warn);
             directories.prepare(to.paths());
-            Rebuild.Reached reached = rebuild.into(to.paths().data(), (origin, image, v3) -> {
+            Optional<LateRestore> late = lateRestore(catalog, to.cluster());
+            Inventory inventory = late.isPresent() ? late.get().select(catalog, point) : catalog.select(point);
+            var rebuild = new Rebuild(inventory, point, !to.options().skipHashCheck(), progress::at, this::warn);
+            Rebuild.Reached reached = rebuild.intoTargetFor(to.paths().data(), state -> (origin, image, v3) -> {
+                BackupOrigin begins = late.isPresent() ? late.get().originOf(state) : catalog.originOf(state, point);
                 directories.begin(
-                        to.cluster().withOrigin(origin),
+                        to.cluster().withOrigin(origin).withBackupOrigin(begins.toText()),
                         to.paths(),
                         image,
                         v3,
                         to.options().bump());
                 directories.warnOfRevocations(to.cluster(), image);
+                if (late.isEmpty()) {
+                    warnOfLackingWrites(catalog, begins);
+                }
             });
             SnapshotCommands.printMembers(to.cluster(), terminal);
             terminal.printLine("Restored " + reached);
+        });
+    }
+
+    private Optional<LateRestore> lateRestore(Catalog catalog, NewCluster cluster)
+            throws IOException, InterruptedException {
+        Optional<LateRestore> late = LateRestore.find(
+                catalog.lineage(), cluster.clusterId(), cluster.self().id());
+        if (late.isEmpty()) {
+            return late;
+        }
+        String fact = "the cluster of the timeline " + late.get().started().id() + " started without this member";
+        if (late.get().isRunning(catalog, SIGN_OF_LIFE_TIMEOUT)) {
+            warn(fact
+                    + ", and is running. This restores the state that it began with; the member gets the rest from it");
+            return late;
+        }
+        warn(fact + ", and seems to be lost. If you keep its other members, restore this one with "
+                + late.get().options());
+        return Optional.empty();
+    }
+
+    private void warnOfLackingWrites(Catalog catalog, BackupOrigin origin) {
+        List<TimelineSummary> dropped = catalog.droppedBy(origin);
+        if (!dropped.isEmpty()) {
+            warn("this state lacks writes of " + LineageText.names(dropped)
+                    + ". They count as dropped once the new cluster runs with this --backup-url");
+        }
+        List<TimelineSummary> left = catalog.lineage().lackedBy(origin);
+        if (!left.isEmpty()) {
+            warn("this state lacks writes of " + LineageText.names(left)
+                    + ". doctor will report them until you run etcdctl backup drop");
+        }
+    }
+
+    ExitCode drop() throws CommandFailure, InterruptedException {
+        String given = run.line().text(BackupVerbs.DROPPED);
+        if (given.isEmpty()) {
+            throw Invocation.usage("this command needs --timeline; etcdctl backup list shows the names");
+        }
+        List<String> names = List.of(given.split(",", -1));
+        return withStore((store, key) -> {
+            BackupLineage after = new TimelineDrop(store, key).perform(names, Instant.now());
+            for (TimelineSummary each : after.timelines()) {
+                if (names.contains(each.id().toString())) {
+                    if (!each.isDropped()) {
+                        throw new IOException(
+                                "the timeline " + each.id()
+                                        + " has had more writes meanwhile; stop its cluster, or give that another --backup-url");
+                    }
+                    terminal.printLine(
+                            "Dropped the writes of the timeline " + each.id() + ", which " + LineageText.extent(each));
+                }
+            }
+            after.chosen()
+                    .filter(TimelineSummary::hasSnapshot)
+                    .ifPresentOrElse(
+                            chosen -> terminal.printLine("A restore now uses the timeline " + chosen.id() + ", which "
+                                    + LineageText.extent(chosen)),
+                            () -> warn(new LineageText(after).undecided()));
         });
     }
 
@@ -126,13 +202,17 @@ record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
     }
 
     private ExitCode perform(Work work) throws CommandFailure, InterruptedException {
+        return withStore((store, key) -> work.on(
+                Catalog.read(store, key, run.line().text(BackupVerbs.TIMELINE)),
+                new FileProgress(url.toString(), terminal)));
+    }
+
+    private ExitCode withStore(StoreWork work) throws CommandFailure, InterruptedException {
         String keyFile = run.line().text(BackupVerbs.KEY_FILE);
         try (ObjectStore store = ObjectStore.openForRestore(url, this::warn)) {
             Optional<BackupKey> key =
                     keyFile.isEmpty() ? Optional.empty() : Optional.of(BackupKey.read(Path.of(keyFile)));
-            work.on(
-                    Catalog.read(store, key, run.line().text(BackupVerbs.TIMELINE)),
-                    new FileProgress(url.toString(), terminal));
+            work.on(store, key);
             return ExitCode.OK;
         } catch (IOException
                 | UncheckedIOException

@@ -1,5 +1,8 @@
 package io.muster.etcdctl;
 
+import io.muster.backup.lineage.BackupLineage;
+import io.muster.backup.lineage.LineageText;
+import io.muster.backup.lineage.TimelineSummary;
 import io.muster.backup.restore.Catalog;
 import io.muster.backup.restore.Inventory;
 import io.muster.common.bytes.JsonWriter;
@@ -9,16 +12,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// The output of `backup list`: one row for each period that can be restored.
 record BackupListing(Catalog catalog, Terminal terminal) {
     private static final List<String> HEADS =
-            List.of("TIMELINE", "FROM", "TO", "REVISIONS", "SNAPSHOTS", "SIZE", "ENCRYPTED");
+            List.of("TIMELINE", "FROM", "TO", "REVISIONS", "SNAPSHOTS", "SIZE", "ENCRYPTED", "STATUS", "PARENT");
 
-    private record Line(String timeline, Inventory.Period period, boolean encrypted) {
+    private record Line(BackupLineage lineage, TimelineSummary timeline, Inventory.Period period, boolean encrypted) {
         List<String> cells() {
             return List.of(
-                    timeline,
+                    timeline.id().toString(),
                     period.from().toString(),
                     period.to().toString(),
                     period.lastRevision() == 0
@@ -26,12 +30,17 @@ record BackupListing(Catalog catalog, Terminal terminal) {
                             : Math.max(1, period.firstRevision()) + "-" + period.lastRevision(),
                     String.valueOf(period.snapshots()),
                     GoText.size(period.bytes()),
-                    String.valueOf(encrypted));
+                    String.valueOf(encrypted),
+                    status(),
+                    timeline.ancestry()
+                            .parent()
+                            .map(parent -> parent.timeline() + "@" + parent.index())
+                            .orElse("-"));
         }
 
         void writeTo(JsonWriter json) {
             json.open()
-                    .member("timeline", timeline)
+                    .member("timeline", timeline.id().toString())
                     .moment("from", period.from())
                     .moment("to", period.to())
                     .member("firstRevision", period.firstRevision())
@@ -40,7 +49,22 @@ record BackupListing(Catalog catalog, Terminal terminal) {
                     .member("size", period.bytes())
                     .member("encrypted")
                     .raw(String.valueOf(encrypted))
-                    .close();
+                    .member("status", status());
+            timeline.ancestry().parent().ifPresent(parent -> json.member(
+                            "parent", parent.timeline().toString())
+                    .member("branchIndex", parent.index()));
+            json.close();
+        }
+
+        private String status() {
+            Optional<TimelineSummary> chosen = lineage.chosen();
+            if (chosen.equals(Optional.of(timeline))) {
+                return "default";
+            }
+            if (chosen.filter(other -> lineage.contains(other, timeline)).isPresent()) {
+                return "contained";
+            }
+            return chosen.isPresent() || timeline.isDropped() ? "dropped" : "undecided";
         }
     }
 
@@ -52,7 +76,8 @@ record BackupListing(Catalog catalog, Terminal terminal) {
             }
             for (Inventory.Period period : each.periods()) {
                 lines.add(new Line(
-                        each.id().toString(),
+                        catalog.lineage(),
+                        catalog.lineage().find(each.id()).orElseThrow(),
                         period,
                         each.snapshots().getFirst().encrypted()));
                 period.gap().ifPresent(gap -> terminal.printError("Warning: " + gap));
@@ -60,6 +85,9 @@ record BackupListing(Catalog catalog, Terminal terminal) {
         }
         if (lines.isEmpty()) {
             throw new IOException("nothing can be restored yet; see the leader's log");
+        }
+        if (catalog.lineage().chosen().isEmpty()) {
+            terminal.printError("Warning: " + new LineageText(catalog.lineage()).undecided());
         }
         terminal.printLine(
                 format.equals("json")

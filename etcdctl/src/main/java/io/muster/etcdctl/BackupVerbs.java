@@ -14,7 +14,9 @@ import java.util.List;
 final class BackupVerbs {
     static final Flag URL = Flag.text("backup-url", "the members' --backup-url: s3://BUCKET/PREFIX or a directory");
     static final Flag KEY_FILE = Flag.text("backup-key-file", "the key of an encrypted backup");
-    static final Flag TIMELINE = Flag.text("timeline", "the timeline to read, if there are several");
+    static final Flag TIMELINE =
+            Flag.text("timeline", "the timeline to read, in place of the one that has the writes of all others");
+    static final Flag DROPPED = Flag.text("timeline", "the timelines to give up, separated by commas");
     static final Flag REVISION =
             Flag.number("revision", "restore the state at this v3 revision").withDefault("");
     static final Flag TIME = Flag.text("time", "restore the state at this time, such as 2030-01-31T14:05:00Z");
@@ -48,6 +50,13 @@ final class BackupVerbs {
                                 "",
                                 restore,
                                 run -> commands(run, terminal).restore())
+                        .printingText(),
+                V3Command.leaf(
+                                "drop",
+                                "give up the present writes of a timeline, so that restores and doctor pass it over",
+                                "",
+                                List.of(URL, KEY_FILE, DROPPED),
+                                run -> commands(run, terminal).drop())
                         .printingText(),
                 UndeleteVerb.command(terminal));
     }

@@ -128,7 +128,6 @@ record UndeleteCommand(
         });
         FileProgress progress = new FileProgress(url.toString(), terminal);
         var rebuild = new Rebuild(catalog.select(point), point, true, progress::at, this::warn);
-        catalog.alternativesTo(rebuild.inventory()).ifPresent(this::warn);
         var undeletion = new Undeletion(
                 catalog,
                 !run.line().text(BackupVerbs.TIMELINE).isEmpty(),

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -68,10 +69,96 @@ class BackupCommandsTest {
             assertContains("\"revision\":" + revision + ",", restored.ok("get none -w json"));
         }
         Directories.delete(root.resolve("restored"));
-        member("empty", "--backup-start-empty=always").close();
+        try (Server other = new Server(root.resolve("other"))) {
+            other.ok("put other 1");
+        }
+        member("other").close();
         refuses("choose one with --timeline");
         String first = ok("list", "-w", "json").split("\"", -1)[3];
         assertContains("revision 3", restore("--timeline=" + first));
+    }
+
+    @Test
+    void doctorReportsATimelineOf030UntilItIsDropped() throws Exception {
+        OldData.unpack(OldData.BACKUP_1, root.resolve("backup"));
+        String old = ok("list", "-w", "json").split("\"", -1)[3];
+        assertContains(
+                "no timeline would be left", run("drop", "--timeline=" + old).err());
+        new Server(root.resolve("live")).close();
+        try (Server member = member("live")) {
+            Eventually.await("the finding", () -> member.run("doctor").out().contains("--timeline " + old));
+            assertNotEquals(0, member.run("doctor").exitCode());
+            assertContains(old, ok("verify"));
+            member.ok("put a 1");
+            awaitBackup();
+            assertContains("\"status\":\"undecided\"", ok("list", "-w", "json"));
+            assertEquals(1, run("verify").exitCode());
+
+            assertContains("needs --timeline", run("drop").err());
+            assertContains(
+                    "there is no timeline none",
+                    run("drop", "--timeline=" + old + ",none").err());
+            refuses("choose one with --timeline");
+            assertContains("A restore now uses", ok("drop", "--timeline=" + old));
+            Eventually.await("no finding", () -> !member.run("doctor").out().contains("backup drop"));
+            assertContains("(revision 2, ", ok("verify"));
+        }
+    }
+
+    @Test
+    void aRestoredSnapshotFileContainsOnlyTheWritesBeforeIt() throws Exception {
+        try (Server member = member("live")) {
+            for (String file : List.of("early", "late")) {
+                member.ok("put " + file + " 1");
+                member.ok("snapshot save " + root.resolve(file + ".db"));
+            }
+            awaitBackup();
+        }
+        for (String file : List.of("early", "late")) {
+            String peer = "http://127.0.0.1:" + Ports.free();
+            CommandLine result = CommandLine.run(
+                    Map.of("ETCDCTL_API", "3"),
+                    "",
+                    List.of(
+                            "snapshot",
+                            "restore",
+                            root.resolve(file + ".db").toString(),
+                            "--data-dir=" + root.resolve(file + "/m1"),
+                            "--name=m1",
+                            "--initial-cluster=m1=" + peer,
+                            "--initial-advertise-peer-urls=" + peer));
+            assertEquals(0, result.exitCode(), result.err());
+        }
+        try (Server member = member("early")) {
+            Eventually.await("the finding", () -> member.run("doctor").out().contains("backup drop"));
+            assertContains("(revision 3, ", ok("verify"));
+        }
+        try (Server member = member("late")) {
+            member.ok("put later 1");
+            awaitBackup();
+            assertContains("\"status\":\"default\",\"parent\":", ok("list", "-w", "json"));
+        }
+    }
+
+    @Test
+    void theLastMemberIsRestoredToTheStateThatTheOthersBeganWith() throws Exception {
+        OldData.unpack(OldData.BACKUP_1, root.resolve("backup"));
+        List<String> peers = Stream.generate(() -> "http://127.0.0.1:" + Ports.free())
+                .limit(3)
+                .toList();
+        String began = restoreOneOf(peers, 0);
+        assertEquals(began, restoreOneOf(peers, 1));
+        FutureTask<Server> starting = new FutureTask<>(() -> startOneOf(peers, 0));
+        Thread.ofPlatform().start(starting);
+        try (Server second = startOneOf(peers, 1);
+                Server _ = starting.get()) {
+            Eventually.await("a write", () -> second.run("put new 1").exitCode() == 0);
+            awaitBackup();
+            assertEquals(began, restoreOneOf(peers, 2));
+            try (Server last = startOneOf(peers, 2)) {
+                Eventually.await("the write", () -> last.run("get new").out().equals("new\n1\n"));
+            }
+        }
     }
 
     @Test
@@ -186,6 +273,29 @@ class BackupCommandsTest {
                         .toArray(String[]::new));
         awaitBackup();
         return member;
+    }
+
+    // Returns the line that names the state.
+    private String restoreOneOf(List<String> peers, int member) {
+        return ok(
+                        "restore",
+                        "--data-dir=" + root.resolve("member" + member + "/m1"),
+                        "--name=n" + member,
+                        "--initial-cluster=n0=%s,n1=%s,n2=%s".formatted(peers.get(0), peers.get(1), peers.get(2)),
+                        "--initial-advertise-peer-urls=" + peers.get(member))
+                .lines()
+                .toList()
+                .getLast();
+    }
+
+    private Server startOneOf(List<String> peers, int member) throws Exception {
+        return new Server(
+                root.resolve("member" + member),
+                url(),
+                "--backup-max-lag=1s",
+                "--name=n" + member,
+                "--listen-peer-urls=" + peers.get(member),
+                "--initial-advertise-peer-urls=" + peers.get(member));
     }
 
     private void awaitBackup() {

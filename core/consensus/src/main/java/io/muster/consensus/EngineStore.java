@@ -122,6 +122,7 @@ final class EngineStore implements RaftStore {
     void replaced(SnapshotMeta snapshot) {
         onDisk(log -> {
             log.append(new LogRecord.Replaced(snapshot.index(), snapshot.term()));
+            storage.forgetPrunedEntries();
             log.flush();
         });
     }

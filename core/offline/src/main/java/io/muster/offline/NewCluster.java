@@ -131,13 +131,17 @@ public final class NewCluster {
 
     /// The same with a v3 store.
     public void begin(Path dataDir, @Nullable Path walDir, StoreImage image, @Nullable V3Dump v3) throws IOException {
-        create(dataDir, walDir, made -> StoredState.found(made, walDir, identity, withoutMachines(image), v3));
+        create(
+                dataDir,
+                walDir,
+                new SnapshotStamp(image.logTime(), v3 != null),
+                made -> StoredState.found(made, walDir, identity, withoutMachines(image), v3));
     }
 
     /// The same with a history ID that is known beforehand, and with open places up to a target size.
     public void beginSuccessor(Path dataDir, StoreImage image, @Nullable V3Dump v3, long history, int targetSize)
             throws IOException {
-        create(dataDir, null, made -> {
+        create(dataDir, null, new SnapshotStamp(image.logTime(), v3 != null), made -> {
             try (Storage storage = StoredState.create(made, null, identity, image, v3)) {
                 StoredState.succeed(storage, withoutMachines(image), v3, history, targetSize);
             } catch (IOException e) {
@@ -146,7 +150,8 @@ public final class NewCluster {
         });
     }
 
-    private void create(Path dataDir, @Nullable Path walDir, Consumer<Path> content) throws IOException {
+    private void create(Path dataDir, @Nullable Path walDir, SnapshotStamp stamp, Consumer<Path> content)
+            throws IOException {
         Path member = MemberDir.in(dataDir);
         requireUnused(dataDir, walDir);
         try (Scratch scratch = Scratch.in(dataDir)) {
@@ -157,6 +162,8 @@ public final class NewCluster {
             }
             if (backupOrigin.isPresent()) {
                 BackupFile.ORIGIN.save(made, backupOrigin.get());
+            } else if (stamp.time().isAfter(Instant.EPOCH)) {
+                BackupFile.STAMP.save(made, stamp.toText());
             }
             EtcdGuard.place(scratch.directory());
             DirectoryChecksums.write(made, walDir != null ? walDir : made.resolve("wal"));

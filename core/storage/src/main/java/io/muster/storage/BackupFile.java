@@ -14,6 +14,9 @@ public enum BackupFile {
     /// The first entry of the log that the backup still needs.
     PIN("backup-pin"),
 
+    /// The moment of the snapshot file or the copy that the data was restored from.
+    STAMP("backup-stamp"),
+
     /// What the member knows of the entries that it has pruned from its log.
     PROOFS("backup-proofs");
 
@@ -28,6 +31,12 @@ public enum BackupFile {
     /// @param member the existing folder with all files of the member
     public void save(Path member, String text) throws IOException {
         DataDir.write(member, name, text);
+    }
+
+    void delete(Path member) throws IOException {
+        if (Files.deleteIfExists(member.resolve(name))) {
+            DataDir.force(member);
+        }
     }
 
     Optional<String> read(Path member) throws IOException {

@@ -62,6 +62,7 @@ public final class DataReplacement {
         }
         DamageMark mark = found.get();
         if (mark.stage() == Stage.GRANTED) {
+            files.delete(BackupFile.PROOFS);
             damage.setAside();
             damage.save(mark.at(Stage.MOVED));
         }

@@ -62,6 +62,10 @@ public interface MemberFiles extends MemberPaths, AutoCloseable {
         file.save(snap().resolveSibling(""), text);
     }
 
+    default void delete(BackupFile file) throws IOException {
+        file.delete(snap().resolveSibling(""));
+    }
+
     PendingAddresses addresses();
 
     void saveAddresses(PendingAddresses addresses) throws IOException;

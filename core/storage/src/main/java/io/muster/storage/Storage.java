@@ -114,6 +114,7 @@ public final class Storage implements AutoCloseable {
             files.logOpened();
             if (contents.lastIndex() < snapshotIndex) {
                 // the process ended after it saved a received snapshot, but before it wrote that to the log
+                files.delete(BackupFile.PROOFS);
                 log.append(new LogRecord.Replaced(
                         snapshotIndex, snapshot.orElseThrow().meta().term()));
                 log.flush();
@@ -411,6 +412,11 @@ public final class Storage implements AutoCloseable {
     /// May be called from any thread, but for each file from only one.
     public void save(BackupFile file, String text) throws IOException {
         files.save(file, text);
+    }
+
+    /// Call when another member's snapshot has replaced the log, whose earlier entries may have been others.
+    public void forgetPrunedEntries() throws IOException {
+        files.delete(BackupFile.PROOFS);
     }
 
     public PeerVersions peerVersions() {

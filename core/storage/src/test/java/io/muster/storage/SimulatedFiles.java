@@ -219,6 +219,11 @@ public final class SimulatedFiles implements MemberFiles {
         backupFiles.put(file, text);
     }
 
+    @Override
+    public void delete(BackupFile file) {
+        backupFiles.remove(file);
+    }
+
     /// Whether they have ever had a fence.
     public boolean wasFenced() {
         return wasFenced;

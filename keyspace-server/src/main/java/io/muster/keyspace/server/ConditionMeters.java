@@ -19,7 +19,14 @@ final class ConditionMeters implements MeterBinder {
     private static final Set<String> CHECKS = Stream.of(
                     Stream.of(BackgroundJob.values()).map(BackgroundJob::check),
                     Stream.of(Exposure.values()).map(each -> each.warning().check()),
-                    Stream.of(ConditionList.THREAD, "backup-age", "backup-target", "copy", "duplicate-name", OTHER))
+                    Stream.of(
+                            ConditionList.THREAD,
+                            "backup-age",
+                            "backup-conflict",
+                            "backup-target",
+                            "copy",
+                            "duplicate-name",
+                            OTHER))
             .flatMap(each -> each)
             .collect(Collectors.toUnmodifiableSet());
 

@@ -2,28 +2,26 @@ package io.muster.backup.lineage;
 
 import io.muster.backup.format.TimelineId;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
 
 /// What is recorded of one timeline. Facts are only ever added, so records can be merged in any order, and a lost one
 /// hides no write.
 ///
 /// @param continued the timeline from whose log this one has branched
 /// @param shares the timelines that have the same log entries, as far as that is proved
-/// @param started in a restored cluster, the members that have run
 /// @param dropped the Raft index up to which `etcdctl backup drop` has given this timeline up; 0 if it has not
 public record Ancestry(
-        Optional<TimelineId> continued, Extents shares, BackupOrigin origin, Set<Long> started, long dropped) {
-    public static final Ancestry UNKNOWN = new Ancestry(Optional.empty(), Extents.NONE, BackupOrigin.NONE, Set.of(), 0);
-
-    public Ancestry {
-        started = Set.copyOf(started);
-    }
+        Optional<TimelineId> continued, Extents shares, BackupOrigin origin, Arrivals arrivals, long dropped) {
+    public static final Ancestry UNKNOWN =
+            new Ancestry(Optional.empty(), Extents.NONE, BackupOrigin.NONE, Arrivals.NONE, 0);
 
     public static Ancestry droppedThrough(long index) {
-        return new Ancestry(Optional.empty(), Extents.NONE, BackupOrigin.NONE, Set.of(), index);
+        return new Ancestry(Optional.empty(), Extents.NONE, BackupOrigin.NONE, Arrivals.NONE, index);
+    }
+
+    public static Ancestry sharing(Extents shares) {
+        return new Ancestry(Optional.empty(), shares, BackupOrigin.NONE, Arrivals.NONE, 0);
     }
 
     /// The parent, and the last of its entries that this timeline is known to have.
@@ -38,13 +36,28 @@ public record Ancestry(
                 continued.or(other::continued),
                 shares.plus(other.shares),
                 origin.plus(other.origin),
-                Stream.concat(started.stream(), other.started.stream()).collect(Collectors.toSet()),
+                arrivals.plus(other.arrivals),
                 Math.max(dropped, other.dropped));
+    }
+
+    /// For a member's record, which must not sign an operator's choice.
+    public Ancestry withoutDrop() {
+        return new Ancestry(continued, shares, origin, arrivals, 0);
     }
 
     /// Without what it says of other timelines.
     Ancestry only(Predicate<TimelineId> wanted) {
-        return new Ancestry(continued.filter(wanted), shares.only(wanted), origin.only(wanted), started, dropped);
+        return new Ancestry(continued.filter(wanted), shares.only(wanted), origin.only(wanted), arrivals, dropped);
+    }
+
+    /// What is true of each log that has this one's entries up to an index.
+    Ancestry upTo(long index) {
+        return new Ancestry(continued, shares.upTo(index), origin, arrivals, Math.min(dropped, index));
+    }
+
+    Ancestry map(UnaryOperator<Extents> change) {
+        var changed = new BackupOrigin(origin.source(), change.apply(origin.contains()), change.apply(origin.drops()));
+        return new Ancestry(continued, change.apply(shares), changed, arrivals, dropped);
     }
 
     static Ancestry from(FactLines facts) {
@@ -52,16 +65,14 @@ public record Ancestry(
                 facts.first("continues").flatMap(TimelineId::parse),
                 facts.extents("shares"),
                 BackupOrigin.from(facts),
-                facts.all("started").stream()
-                        .map(id -> Long.parseUnsignedLong(id, 16))
-                        .collect(Collectors.toSet()),
+                Arrivals.from(facts),
                 facts.first("dropped").map(Long::parseLong).orElse(0L));
     }
 
     FactLines addTo(FactLines facts) {
         continued.ifPresent(id -> facts.add("continues", id));
         origin.addTo(facts.addAll("shares", shares));
-        started.stream().sorted().forEach(id -> facts.add("started", Long.toHexString(id)));
+        arrivals.addTo(facts);
         return dropped == 0 ? facts : facts.add("dropped", dropped);
     }
 }

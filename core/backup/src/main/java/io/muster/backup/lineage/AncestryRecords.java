@@ -1,5 +1,6 @@
 package io.muster.backup.lineage;
 
+import io.muster.backup.format.AppendOnly;
 import io.muster.backup.format.TimelineId;
 import io.muster.backup.store.ObjectStore;
 import io.muster.member.backup.BackupKey;
@@ -31,7 +32,7 @@ public final class AncestryRecords {
     private final Optional<BackupKey> key;
     private final Map<String, Stored> known = new HashMap<>();
 
-    private record Stored(Ancestry ancestry, boolean signed) {}
+    private record Stored(String timeline, Ancestry ancestry, boolean signed) {}
 
     public AncestryRecords(ObjectStore store, Optional<BackupKey> key) {
         this.store = store;
@@ -45,9 +46,12 @@ public final class AncestryRecords {
         Ancestry sum = Ancestry.UNKNOWN;
         for (String name : names(timeline)) {
             if (!known.containsKey(name)) {
-                download(timeline, name).ifPresent(stored -> known.put(name, stored));
+                download(name).ifPresent(stored -> known.put(name, stored));
             }
-            Stored stored = known.getOrDefault(name, new Stored(Ancestry.UNKNOWN, false));
+            Stored stored = known.get(name);
+            if (stored == null || !stored.timeline.equals(timeline.toString())) {
+                continue;
+            }
             if (stored.signed || key.isEmpty()) {
                 sum = sum.plus(stored.ancestry);
             } else if (!encrypted.contains(timeline)) {
@@ -65,9 +69,14 @@ public final class AncestryRecords {
                         new FactLines().add("timeline", timeline).add("time", now))
                 .toText();
         String text = content + signature(content);
-        store.put(
+        AppendOnly.put(
+                store,
                 folder(timeline) + FactLines.hash(text).substring(0, NAME_DIGITS),
-                out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
+                text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public boolean exist(TimelineId timeline) throws IOException {
+        return !names(timeline).isEmpty();
     }
 
     public void deleteAll(TimelineId timeline) throws IOException {
@@ -86,7 +95,7 @@ public final class AncestryRecords {
         return names.stream().sorted().toList();
     }
 
-    private Optional<Stored> download(TimelineId timeline, String name) throws IOException {
+    private Optional<Stored> download(String name) throws IOException {
         var bytes = new ByteArrayOutputStream();
         try {
             store.get(name, in -> bytes.write(in.readNBytes(MAX_BYTES)));
@@ -97,9 +106,7 @@ public final class AncestryRecords {
             boolean signed = MessageDigest.isEqual(
                     text.substring(end).getBytes(StandardCharsets.UTF_8),
                     signature(content).getBytes(StandardCharsets.UTF_8));
-            return facts.first("timeline")
-                    .filter(timeline.toString()::equals)
-                    .map(_ -> new Stored(Ancestry.from(facts), signed));
+            return facts.first("timeline").map(subject -> new Stored(subject, Ancestry.from(facts), signed));
         } catch (NoSuchFileException | IllegalArgumentException e) {
             // Without it, less is proved. The timeline's members write it again.
             return Optional.empty();
@@ -121,6 +128,6 @@ public final class AncestryRecords {
     }
 
     private static String folder(TimelineId timeline) {
-        return timeline + "/lineage/";
+        return timeline.folder() + "/lineage/";
     }
 }

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,7 +22,7 @@ public record BackupLineage(List<TimelineSummary> timelines) {
     // Only for timelines with the same client writes, so a wrong clock loses nothing.
     private static final Comparator<TimelineSummary> PREFERENCE = Comparator.comparing(TimelineSummary::hasSnapshot)
             .thenComparing(TimelineSummary::time)
-            .thenComparing(branch -> branch.id().toString());
+            .thenComparing(timeline -> timeline.id().toString());
 
     /// What a restore without options finds.
     public sealed interface Verdict {
@@ -31,7 +32,7 @@ public record BackupLineage(List<TimelineSummary> timelines) {
         record NoWrites(Optional<TimelineSummary> newest) implements Verdict {}
 
         /// The default, which has a snapshot.
-        record Default(TimelineSummary branch) implements Verdict {}
+        record Default(TimelineSummary timeline) implements Verdict {}
 
         /// An operator must choose.
         ///
@@ -80,19 +81,19 @@ public record BackupLineage(List<TimelineSummary> timelines) {
     }
 
     /// The same with one timeline added or replaced.
-    public BackupLineage with(TimelineSummary branch) {
+    public BackupLineage with(TimelineSummary timeline) {
         return new BackupLineage(
-                Stream.concat(timelines.stream().filter(each -> !each.id().equals(branch.id())), Stream.of(branch))
+                Stream.concat(timelines.stream().filter(each -> !each.id().equals(timeline.id())), Stream.of(timeline))
                         .toList());
     }
 
-    public boolean contains(TimelineSummary one, TimelineSummary other) {
-        return has(reach(Extents.of(one.whole()), false), other.writes());
+    public boolean contains(TimelineSummary holder, TimelineSummary part) {
+        return has(reach(Extents.of(holder.whole()), false), part.writes());
     }
 
     /// The timelines that this one does not cover.
-    public List<TimelineSummary> lackedBy(TimelineSummary branch) {
-        return beyond(Extents.of(branch.whole()));
+    public List<TimelineSummary> lackedBy(TimelineSummary timeline) {
+        return beyond(Extents.of(timeline.whole()));
     }
 
     /// The timelines that a cluster with this origin does not cover.
@@ -101,25 +102,26 @@ public record BackupLineage(List<TimelineSummary> timelines) {
     }
 
     /// The parent of a timeline, its parent, and so on.
-    public List<TimelineId> ancestors(TimelineSummary branch) {
+    public List<TimelineId> ancestors(TimelineSummary timeline) {
         List<TimelineId> line = new ArrayList<>();
-        Optional<LogPrefix> next = branch.ancestry().parent();
+        Optional<LogPrefix> next = timeline.ancestry().parent();
         while (next.isPresent() && !line.contains(next.get().timeline())) {
             line.add(next.get().timeline());
             next = find(line.getLast()).flatMap(each -> each.ancestry().parent());
         }
         // A parent that has expired hides no restore before it.
-        branch.ancestry().origin().source().map(source -> source.lastWrite().timeline()).stream()
+        timeline.ancestry().origin().source().map(source -> source.lastWrite().timeline()).stream()
                 .filter(id -> !line.contains(id))
                 .forEach(line::add);
         return line;
     }
 
     /// The other histories that a timeline has entries of, or was restored from, directly or not.
-    public Set<Long> earlierHistories(TimelineSummary branch) {
+    public Set<Long> earlierHistories(TimelineSummary timeline) {
         return Stream.concat(
-                        ancestors(branch).stream(), branch.ancestry().origin().contains().indexes().keySet().stream())
-                .filter(id -> !id.sharesHistoryWith(branch.id()))
+                        ancestors(timeline).stream(),
+                        timeline.ancestry().origin().contains().indexes().keySet().stream())
+                .filter(id -> !id.sharesHistoryWith(timeline.id()))
                 .map(TimelineId::history)
                 .collect(Collectors.toSet());
     }
@@ -131,8 +133,8 @@ public record BackupLineage(List<TimelineSummary> timelines) {
     public BackupOrigin restored(LogPrefix state, String point, Collection<TimelineId> dropped) {
         // A timeline that has grown since it was read may have any entry as its last write.
         long lastWrite = find(state.timeline())
-                .filter(branch -> state.index() <= branch.end())
-                .map(branch -> Math.min(branch.lastWrite(), state.index()))
+                .filter(timeline -> state.index() <= timeline.end())
+                .map(timeline -> Math.min(timeline.lastWrite(), state.index()))
                 .orElse(state.index());
         return new BackupOrigin(
                 Optional.of(new BackupOrigin.Source(new LogPrefix(state.timeline(), lastWrite), point)),
@@ -152,17 +154,32 @@ public record BackupLineage(List<TimelineSummary> timelines) {
     }
 
     /// All that follows for a timeline from the records of the others, so that its own record outlasts them.
-    public Ancestry flattened(TimelineSummary branch) {
-        Extents same = Extents.of(branch.whole());
+    public Ancestry flattened(TimelineSummary timeline) {
+        Extents same = Extents.of(timeline.whole());
         for (Extents before = Extents.NONE; !same.equals(before); ) {
             before = same;
             same = withShared(same);
         }
         BackupOrigin origin = among(same)
                 .map(each -> each.ancestry().origin())
-                .reduce(branch.ancestry().origin(), BackupOrigin::plus);
-        return branch.ancestry()
-                .plus(new Ancestry(Optional.empty(), same.only(id -> !id.equals(branch.id())), origin, Set.of(), 0));
+                .reduce(timeline.ancestry().origin(), BackupOrigin::plus);
+        Predicate<TimelineId> other = id -> !id.equals(timeline.id());
+        var whole = new BackupOrigin(origin.source(), reach(origin.contains(), false), reach(origin.drops(), true));
+        return timeline.ancestry()
+                .plus(new Ancestry(Optional.empty(), same.only(other), whole.only(other), Arrivals.NONE, 0));
+    }
+
+    /// What keeps a restore without options from giving the state of a timeline: the timelines that it lacks, or else
+    /// those that would be restored in its place.
+    public List<TimelineSummary> rivals(TimelineSummary timeline) {
+        List<TimelineSummary> lacked = lackedBy(timeline);
+        if (!lacked.isEmpty()
+                || chosen().filter(best -> contains(best, timeline)).isPresent()) {
+            return lacked;
+        }
+        return chosen().map(List::of).orElseGet(() -> timelines.stream()
+                .filter(each -> !each.isDropped() && !contains(timeline, each))
+                .toList());
     }
 
     /// The highest number that a timeline of this history has or is recorded with. Records would apply to a new
@@ -196,7 +213,7 @@ public record BackupLineage(List<TimelineSummary> timelines) {
                 return true;
             }
             Optional<BackupOrigin.Source> source = find(point.timeline())
-                    .flatMap(branch -> branch.ancestry().origin().source());
+                    .flatMap(timeline -> timeline.ancestry().origin().source());
             if (point.index() > SnapshotMeta.RESTORED_INDEX || source.isEmpty()) {
                 return false;
             }
@@ -217,13 +234,16 @@ public record BackupLineage(List<TimelineSummary> timelines) {
         return reached;
     }
 
-    // That two logs are equal up to an index is true in both directions.
+    // That two logs are equal up to an index is true in both directions. Nothing is concluded from a deleted timeline,
+    // whose folder may have held two branches.
     private Extents withShared(Extents reached) {
         List<LogPrefix> points = new ArrayList<>(reached.points());
-        for (TimelineSummary branch : timelines) {
-            branch.ancestry().shares().indexes().forEach((other, index) -> {
-                points.add(new LogPrefix(other, Math.min(index, reached.at(branch.id()))));
-                points.add(new LogPrefix(branch.id(), Math.min(index, reached.at(other))));
+        for (TimelineSummary timeline : timelines) {
+            timeline.ancestry().shares().indexes().forEach((other, index) -> {
+                points.add(new LogPrefix(other, Math.min(index, reached.at(timeline.id()))));
+                if (find(other).isPresent()) {
+                    points.add(new LogPrefix(timeline.id(), Math.min(index, reached.at(other))));
+                }
             });
         }
         return Extents.of(points.stream());

@@ -31,6 +31,10 @@ public record BackupOrigin(Optional<Source> source, Extents contains, Extents dr
         return from(FactLines.parse(text));
     }
 
+    public BackupOrigin withoutDrops() {
+        return new BackupOrigin(source, contains, Extents.NONE);
+    }
+
     static BackupOrigin from(FactLines facts) {
         return new BackupOrigin(
                 facts.first("source")
@@ -45,12 +49,12 @@ public record BackupOrigin(Optional<Source> source, Extents contains, Extents dr
         return facts.addAll("contains", contains).addAll("drops", drops);
     }
 
-    BackupOrigin plus(BackupOrigin other) {
+    public BackupOrigin plus(BackupOrigin other) {
         return new BackupOrigin(source.or(other::source), contains.plus(other.contains), drops.plus(other.drops));
     }
 
     /// Without what it says of other timelines.
-    BackupOrigin only(Predicate<TimelineId> wanted) {
+    public BackupOrigin only(Predicate<TimelineId> wanted) {
         return new BackupOrigin(
                 source.filter(from -> wanted.test(from.lastWrite.timeline())),
                 contains.only(wanted),

@@ -1,25 +1,39 @@
 package io.muster.backup.lineage;
 
 import io.muster.backup.format.BackupObject;
+import io.muster.backup.format.BackupObject.Changes;
 import io.muster.backup.format.BackupObject.Full;
+import io.muster.backup.format.Branch;
 import io.muster.backup.format.Head;
+import io.muster.backup.format.LogPoint;
 import io.muster.backup.format.Timeline;
 import io.muster.backup.format.TimelineId;
 import io.muster.backup.store.ObjectStore;
 import io.muster.member.backup.BackupKey;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// Reads the [BackupLineage] of a target with a few requests per timeline. For one thread.
+/// Reads the [BackupLineage] of a target. The first time it lists all objects, and later only the new ones. For one
+/// thread.
 public final class LineageReader {
     private final ObjectStore store;
     private final Optional<BackupKey> key;
     private final AncestryRecords records;
+    // For the folders that had a single log, the index before its end.
+    private final Map<TimelineId, Long> listedThrough = new HashMap<>();
+    private final Map<Search, Boolean> searched = new HashMap<>();
+    private List<TimelineId> folders = List.of();
+
+    private record Search(LogPoint point, TimelineId timeline) {}
 
     public LineageReader(ObjectStore store, Optional<BackupKey> key) {
         this.store = store;
@@ -32,41 +46,147 @@ public final class LineageReader {
     }
 
     public BackupLineage read() throws IOException {
-        List<TimelineSummary> found = new ArrayList<>();
-        for (TimelineId id : TimelineId.in(store)) {
-            branch(new Timeline(store, id, key)).ifPresent(found::add);
-        }
-        Set<TimelineId> encrypted = found.stream()
-                .filter(TimelineSummary::encrypted)
-                .map(TimelineSummary::id)
-                .collect(Collectors.toSet());
-        List<TimelineSummary> timelines = new ArrayList<>();
-        for (TimelineSummary branch : found) {
-            timelines.add(branch.plus(records.read(branch.id(), encrypted)));
-        }
-        return new BackupLineage(timelines);
+        return readAround("");
     }
 
-    private Optional<TimelineSummary> branch(Timeline timeline) throws IOException {
-        Optional<Head> head = timeline.soundHead();
-        List<Full> snapshots = timeline.snapshots();
-        List<BackupObject> objects = new ArrayList<>(snapshots);
-        objects.addAll(timeline.changesAfter(head.map(Head::index).orElse(0L)));
-        Optional<BackupObject> last = objects.stream().max(Comparator.comparingLong(BackupObject::index));
-        if (head.isEmpty() && last.isEmpty()) {
-            return Optional.empty();
+    /// Like [#read], but if a timeline is named, leaves out the other folders that cannot be read.
+    public BackupLineage readAround(String named) throws IOException {
+        List<TimelineId> present = TimelineId.in(store);
+        // Clusters that find themselves in one folder leave it for new ones.
+        if (!Set.copyOf(present).equals(Set.copyOf(folders))) {
+            folders = present;
+            listedThrough.clear();
+            searched.clear();
         }
-        long end = Math.max(
-                head.map(Head::index).orElse(0L), last.map(BackupObject::index).orElse(0L));
-        return Optional.of(new TimelineSummary(
-                timeline.id(),
-                end,
-                end,
-                head.map(Head::time).orElseGet(() -> last.orElseThrow().time()),
-                head.map(Head::revision).orElse(0L),
-                !snapshots.isEmpty(),
-                objects.stream().anyMatch(BackupObject::encrypted)
-                        || head.filter(found -> !found.keyId().isEmpty()).isPresent(),
-                Ancestry.UNKNOWN));
+        List<Branch> branches = new ArrayList<>();
+        for (TimelineId id : present) {
+            try {
+                branches.addAll(branches(new Timeline(store, id, key)));
+            } catch (IOException e) {
+                if (named.isEmpty() || (named + ".").startsWith(id + ".")) {
+                    throw e;
+                }
+            }
+        }
+        branches.removeIf(
+                each -> each.head().isEmpty() && objects(each).findAny().isEmpty());
+        Set<TimelineId> encrypted = branches.stream()
+                .filter(LineageReader::isEncrypted)
+                .flatMap(each -> Stream.of(each.id(), each.id().withBranch("")))
+                .collect(Collectors.toSet());
+        List<TimelineSummary> timelines = new ArrayList<>();
+        for (Branch branch : branches) {
+            timelines.add(summary(branch, ancestry(branch, branches, encrypted)));
+        }
+        return withProofs(new BackupLineage(timelines));
+    }
+
+    private List<Branch> branches(Timeline timeline) throws IOException {
+        Long listed = listedThrough.remove(timeline.id());
+        if (listed != null) {
+            List<Branch> recent = timeline.branchesAfter(listed);
+            Branch first = recent.getFirst();
+            if (recent.size() == 1
+                    && first.head().filter(head -> head.index() > listed).isPresent()) {
+                listedThrough.put(timeline.id(), first.head().orElseThrow().index() - 1);
+                return List.of(new Branch(
+                        first.id(), first.head(), timeline.snapshots(), first.changes(), first.sharedIndex()));
+            }
+        }
+        List<Branch> all = timeline.branches();
+        if (all.size() == 1) {
+            all.getFirst().head().ifPresent(head -> listedThrough.put(timeline.id(), head.index() - 1));
+        }
+        return all;
+    }
+
+    private Ancestry ancestry(Branch branch, List<Branch> all, Set<TimelineId> encrypted) throws IOException {
+        Ancestry sum = records.read(branch.id(), encrypted);
+        if (!branch.id().branch().isEmpty()) {
+            TimelineId folder = branch.id().withBranch("");
+            sum = sum.plus(records.read(folder, encrypted).upTo(branch.sharedIndex()))
+                    .plus(Ancestry.sharing(Extents.of(new LogPrefix(folder, branch.sharedIndex()))));
+        }
+        return sum.map(extents -> ofBranches(extents, all));
+    }
+
+    // What was recorded of a folder before it forked is true of each branch, but only up to the fork.
+    private static Extents ofBranches(Extents extents, List<Branch> all) {
+        return Extents.of(extents.points().stream().flatMap(point -> {
+            List<Branch> forked = all.stream()
+                    .filter(each -> !each.id().equals(point.timeline())
+                            && each.id().withBranch("").equals(point.timeline()))
+                    .toList();
+            long index = forked.stream().mapToLong(Branch::sharedIndex).reduce(point.index(), Math::min);
+            return Stream.concat(Stream.of(point.timeline()), forked.stream().map(Branch::id))
+                    .map(id -> new LogPrefix(id, index));
+        }));
+    }
+
+    // For timelines whose members recorded nothing, because they were of 0.3.0 or were lost first.
+    private BackupLineage withProofs(BackupLineage recorded) throws IOException {
+        List<TimelineSummary> proved = new ArrayList<>();
+        for (TimelineSummary one : recorded.timelines()) {
+            TimelineSummary known = one;
+            for (TimelineSummary other : recorded.timelines()) {
+                if (other.id().sharesHistoryWith(one.id()) && !recorded.contains(other, one) && has(other, one.tip())) {
+                    known = known.plus(Ancestry.sharing(
+                            Extents.of(new LogPrefix(other.id(), one.tip().index()))));
+                }
+            }
+            proved.add(known);
+        }
+        return new BackupLineage(proved);
+    }
+
+    private boolean has(TimelineSummary summary, LogPoint point) throws IOException {
+        if (!point.isKnown() || point.index() > summary.end()) {
+            return false;
+        }
+        if (point.equals(summary.tip())) {
+            return true;
+        }
+        Search search = new Search(point, summary.id());
+        if (!searched.containsKey(search) && summary.id().branch().isEmpty()) {
+            Timeline timeline = new Timeline(store, summary.id(), key);
+            Optional<Changes> object = timeline.changesAfter(point.index() - 1).stream()
+                    .filter(each -> each.first() <= point.index())
+                    .findFirst();
+            searched.put(
+                    search,
+                    object.isPresent()
+                            && timeline.pointIn(object.get(), point.index()).equals(Optional.of(point)));
+        }
+        return searched.getOrDefault(search, false);
+    }
+
+    private static TimelineSummary summary(Branch branch, Ancestry ancestry) {
+        LogPoint lastWrite = branch.lastWrite().point();
+        Instant time = branch.head().map(Head::time).orElseGet(() -> objects(branch)
+                .max(Comparator.comparingLong(BackupObject::index))
+                .orElseThrow()
+                .time());
+        return new TimelineSummary(
+                branch.id(),
+                branch.snapshots().stream()
+                        .mapToLong(Full::index)
+                        .min()
+                        .orElse(branch.end().index()),
+                lastWrite.index(),
+                branch.end().index(),
+                lastWrite.isKnown() ? lastWrite : branch.end(),
+                time,
+                branch.head().map(Head::revision).orElse(0L),
+                !branch.snapshots().isEmpty(),
+                ancestry);
+    }
+
+    private static boolean isEncrypted(Branch branch) {
+        return objects(branch).anyMatch(BackupObject::encrypted)
+                || branch.head().filter(head -> !head.keyId().isEmpty()).isPresent();
+    }
+
+    private static Stream<BackupObject> objects(Branch branch) {
+        return Stream.concat(branch.snapshots().stream(), branch.changes().stream());
     }
 }

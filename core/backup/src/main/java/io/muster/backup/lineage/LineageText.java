@@ -1,5 +1,6 @@
 package io.muster.backup.lineage;
 
+import io.muster.backup.format.TimelineId;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
@@ -13,9 +14,12 @@ public record LineageText(BackupLineage lineage) {
         if (chosen.isEmpty()) {
             return choice("no timeline is known to have the writes of all others");
         }
-        String problem = "the timeline " + chosen.get().id()
-                + " has no full snapshot: it is missing, or its upload has not finished";
+        String problem = withoutSnapshot(chosen.get().id());
         return lineage.timelines().size() == 1 ? problem : choice(problem);
+    }
+
+    public static String withoutSnapshot(TimelineId timeline) {
+        return "the timeline " + timeline + " has no full snapshot: it is missing, or its upload has not finished";
     }
 
     /// A problem, followed by all timelines and the commands to choose one.
@@ -29,23 +33,23 @@ public record LineageText(BackupLineage lineage) {
     }
 
     /// Where a timeline ends.
-    public static String extent(TimelineSummary branch) {
-        return "ends at " + branch.time().truncatedTo(ChronoUnit.SECONDS)
-                + (branch.revision() == 0 ? "" : " with revision " + branch.revision())
-                + (branch.hasSnapshot() ? "" : ", without a snapshot");
+    public static String extent(TimelineSummary timeline) {
+        return "ends at " + timeline.time().truncatedTo(ChronoUnit.SECONDS)
+                + (timeline.revision() == 0 ? "" : " with revision " + timeline.revision())
+                + (timeline.hasSnapshot() ? "" : ", without a snapshot");
     }
 
     public static String names(List<TimelineSummary> timelines) {
         return timelines.stream().map(each -> each.id().toString()).collect(Collectors.joining(","));
     }
 
-    private String relations(TimelineSummary branch) {
-        List<TimelineSummary> lacked = lineage.lackedBy(branch);
-        return branch.ancestry()
+    private String relations(TimelineSummary timeline) {
+        List<TimelineSummary> lacked = lineage.lackedBy(timeline);
+        return timeline.ancestry()
                         .parent()
                         .map(parent -> "branches from " + parent.timeline() + " after entry " + parent.index())
                         .orElse("has no known parent")
-                + (branch.isDropped() ? "; was dropped" : "")
+                + (timeline.isDropped() ? "; was dropped" : "")
                 + (lacked.isEmpty() ? "" : "; lacks writes of " + names(lacked));
     }
 }

@@ -1,37 +1,48 @@
 package io.muster.backup.restore;
 
-import io.muster.backup.format.Head;
 import io.muster.backup.format.Timeline;
 import io.muster.backup.format.TimelineId;
+import io.muster.backup.lineage.BackupLineage;
+import io.muster.backup.lineage.BackupOrigin;
+import io.muster.backup.lineage.LineageReader;
+import io.muster.backup.lineage.LineageText;
+import io.muster.backup.lineage.LogPrefix;
+import io.muster.backup.lineage.TimelineSummary;
 import io.muster.backup.store.ObjectStore;
 import io.muster.member.backup.BackupKey;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The timelines at a backup URL, oldest first.
-public record Catalog(List<Inventory> timelines) {
-    // A member may finish an upload after another has begun the next timeline.
-    private static final Duration OVERLAP = Duration.ofMinutes(1);
-
+/// The timelines at a backup URL, oldest first, and the choice among them.
+///
+/// @param lineage of all timelines, also if one is named
+/// @param named whether the operator has named the one timeline
+public record Catalog(List<Inventory> timelines, BackupLineage lineage, boolean named) {
     /// Lists the timelines.
     ///
     /// @param only the name of one, or empty for all
     /// @throws IOException also if there is none
     public static Catalog read(ObjectStore store, Optional<BackupKey> key, String only) throws IOException {
+        // First, so that the objects reach at least as far as it says.
+        BackupLineage lineage = new LineageReader(store, key).readAround(only);
         List<Inventory> found = new ArrayList<>();
-        for (TimelineId id : TimelineId.in(store)) {
-            if (only.isEmpty() || only.equals(id.toString()) || only.startsWith(id + ".")) {
-                found.addAll(Inventory.allOf(new Timeline(store, id, key)));
-            }
+        List<TimelineId> wanted = lineage.timelines().stream()
+                .map(TimelineSummary::id)
+                .filter(id -> only.isEmpty() || only.equals(id.toString()))
+                .toList();
+        for (TimelineId folder :
+                wanted.stream().map(id -> id.withBranch("")).distinct().toList()) {
+            found.addAll(Inventory.allOf(new Timeline(store, folder, key)));
         }
-        found.removeIf(each ->
-                each.isEmpty() || (only.contains(".") && !only.equals(each.id().toString())));
+        if (found.stream()
+                .anyMatch(each -> !each.isEmpty() && lineage.find(each.id()).isEmpty())) {
+            throw new IOException("a timeline has forked while it was read; try again");
+        }
+        found.removeIf(each -> each.isEmpty() || !wanted.contains(each.id()));
         if (found.isEmpty()) {
             throw new IOException(
                     only.isEmpty()
@@ -39,70 +50,85 @@ public record Catalog(List<Inventory> timelines) {
                             : "there is no timeline " + only + "; etcdctl backup list shows the names");
         }
         found.sort(Comparator.comparing(Inventory::start));
-        return new Catalog(found);
+        return new Catalog(found, lineage, !only.isEmpty());
     }
 
     /// The timeline that has a state.
     ///
     /// @throws IOException if none has it, or if the choice would be a guess
     public Inventory select(RestorePoint point) throws IOException {
-        Inventory newest = timelines.getLast();
-        if (!timelines.stream().limit(timelines.size() - 1L).allMatch(earlier -> continues(newest, earlier))) {
-            throw choice("there are backups of different clusters or histories");
-        }
-        if (point instanceof RestorePoint.Newest && newest.snapshots().isEmpty()) {
-            String problem = "the timeline " + newest.id()
-                    + " has no full snapshot: it is missing, or its upload has not finished";
-            throw timelines.size() == 1 ? new IOException(problem) : choice(problem);
+        if (point instanceof RestorePoint.Newest) {
+            return newest();
         }
         List<Inventory> begun = timelines.stream()
                 .filter(each -> !point.bases(each.snapshots()).isEmpty())
                 .toList();
         if (begun.isEmpty()) {
-            throw new IOException(point + " is before the oldest full snapshot. The backup has:" + describe());
+            throw new IOException(point + " is before the oldest full snapshot. The backup has:" + periods());
         }
-        List<Inventory> having =
-                begun.stream().filter(each -> reaches(each, point)).toList();
-        if (having.size() > 1) {
-            throw choice(point + " is in several timelines");
+        if (isOnlyChoice()) {
+            return timelines.getFirst();
         }
-        return having.isEmpty() ? begun.getLast() : having.getFirst();
+        requireKey();
+        return new PastChoice(lineage, begun, point).make();
     }
 
-    /// A warning if other histories were passed over. The selected one may have been restored from older or other data.
-    public Optional<String> alternativesTo(Inventory selected) {
-        return timelines.stream().allMatch(each -> each.id().sharesHistoryWith(selected.id()))
-                ? Optional.empty()
-                : Optional.of("the backup spans a restore or a forced start. This uses the timeline " + selected.id()
-                        + "; for the data of another one, pass --timeline:" + describe());
-    }
-
-    // A cluster that has replaced a lost one without a restore is newer too, but empty.
-    private static boolean continues(Inventory later, Inventory earlier) {
-        if (!later.id().branch().isEmpty() || !earlier.id().branch().isEmpty()) {
-            return false;
+    /// What a cluster that is restored from a state records. An operator who names a timeline drops the others. One
+    /// who names a time or a revision drops what came later, but no branch that the default restore lacks too.
+    public BackupOrigin originOf(Rebuild.Reached reached, RestorePoint point) {
+        Optional<TimelineId> chosen = lineage.chosen().map(TimelineSummary::id);
+        List<TimelineId> dropped;
+        if (point instanceof RestorePoint.Newest && chosen.equals(Optional.of(reached.timeline()))) {
+            dropped = List.of();
+        } else if (named || chosen.isPresent()) {
+            dropped = lineage.timelines().stream().map(TimelineSummary::id).toList();
+        } else {
+            dropped = List.of(reached.timeline());
         }
-        if (later.id().sharesHistoryWith(earlier.id())) {
-            return later.start().plus(OVERLAP).isAfter(earlier.end());
+        return lineage.restored(new LogPrefix(reached.timeline(), reached.index()), point.option(), dropped);
+    }
+
+    /// The timelines with writes that a state lacks, and that its origin is the first to drop.
+    public List<TimelineSummary> droppedBy(BackupOrigin origin) {
+        List<TimelineSummary> left = lineage.lackedBy(origin);
+        return lineage.lackedBy(origin.withoutDrops()).stream()
+                .filter(each -> !left.contains(each))
+                .toList();
+    }
+
+    public Optional<Inventory> find(TimelineId id) {
+        return timelines.stream().filter(each -> each.id().equals(id)).findFirst();
+    }
+
+    private boolean isOnlyChoice() {
+        return named || lineage.timelines().size() == 1;
+    }
+
+    private Inventory newest() throws IOException {
+        if (isOnlyChoice()) {
+            if (timelines.getFirst().snapshots().isEmpty()) {
+                throw new IOException(
+                        LineageText.withoutSnapshot(timelines.getFirst().id()));
+            }
+            return timelines.getFirst();
         }
-        return later.start().isAfter(earlier.end())
-                && later.head().filter(Head::restored).isPresent();
+        requireKey();
+        return lineage.chosen()
+                .filter(TimelineSummary::hasSnapshot)
+                .flatMap(chosen -> find(chosen.id()))
+                .orElseThrow(() -> new IOException(new LineageText(lineage).undecided()));
     }
 
-    private static boolean reaches(Inventory timeline, RestorePoint point) {
-        return switch (point) {
-            case RestorePoint.Newest _ -> false;
-            case RestorePoint.AtTime(Instant time) -> !timeline.end().isBefore(time);
-            case RestorePoint.AtRevision(long revision) ->
-                timeline.periods().getLast().lastRevision() >= revision;
-        };
+    // With a wrong key, no record would count, and the operator would be asked to choose.
+    private void requireKey() throws IOException {
+        for (Inventory each : timelines) {
+            if (each.timeline().key().isPresent() && each.head().isPresent()) {
+                each.timeline().requireKeyOf(each.head().get());
+            }
+        }
     }
 
-    private IOException choice(String problem) {
-        return new IOException(problem + "; choose one with --timeline:" + describe());
-    }
-
-    private String describe() {
+    private String periods() {
         return timelines.stream()
                 .flatMap(each -> each.periods().stream()
                         .map(period -> "\n  " + each.id() + ": " + period.from() + " to " + period.to() + ", revisions "

@@ -30,6 +30,15 @@ public sealed interface RestorePoint {
         }
     }
 
+    /// The option of `etcdctl backup restore` that selects it; `newest` if that needs none.
+    default String option() {
+        return switch (this) {
+            case Newest _ -> "newest";
+            case AtTime(Instant time) -> "--time=" + time;
+            case AtRevision(long revision) -> "--revision=" + revision;
+        };
+    }
+
     /// The snapshots that a restore can start from, best first.
     default List<Full> bases(List<Full> oldestFirst) {
         return switch (this) {

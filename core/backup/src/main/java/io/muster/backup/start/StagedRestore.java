@@ -1,8 +1,6 @@
 package io.muster.backup.start;
 
 import io.muster.backup.lineage.BackupLineage;
-import io.muster.backup.lineage.LineageReader;
-import io.muster.backup.lineage.LogPrefix;
 import io.muster.backup.restore.Catalog;
 import io.muster.backup.restore.Inventory;
 import io.muster.backup.restore.Rebuild;
@@ -17,7 +15,6 @@ import io.muster.offline.NewCluster;
 import io.muster.storage.StagingDir;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +40,7 @@ record StagedRestore(StagingDir staging, BackupTarget.Successor successor, BoltS
             throws IOException, InterruptedException {
         RestorePoint newest = new RestorePoint.Newest();
         Catalog catalog = Catalog.read(store, key, "");
-        BackupLineage lineage = new LineageReader(store, key).read();
+        BackupLineage lineage = catalog.lineage();
         Inventory inventory = catalog.select(newest);
         if (!inventory.id().toString().equals(timeline)) {
             throw new IOException("the newest state is now in the timeline " + inventory.id() + ", not in " + timeline);
@@ -53,9 +50,8 @@ record StagedRestore(StagingDir staging, BackupTarget.Successor successor, BoltS
                 .intoTargetFor(
                         directory,
                         reached -> (origin, image, v3) -> cluster.withOrigin(origin)
-                                .withBackupOrigin(lineage.restored(
-                                                new LogPrefix(reached.timeline(), reached.index()), "newest", List.of())
-                                        .toText())
+                                .withBackupOrigin(
+                                        catalog.originOf(reached, newest).toText())
                                 .beginSuccessor(
                                         directory,
                                         RestoredIndex.bump(image),

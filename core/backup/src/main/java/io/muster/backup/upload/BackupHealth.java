@@ -3,6 +3,8 @@ package io.muster.backup.upload;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.backup.format.Head;
+import io.muster.backup.lineage.LineageText;
+import io.muster.backup.lineage.TimelineSummary;
 import io.muster.common.os.Reason;
 import io.muster.host.process.ProcessMeters;
 import io.muster.keyspace.wire.Diagnosis.Problem;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +32,8 @@ final class BackupHealth {
     enum Job {
         CHANGES("continue the backup"),
         SNAPSHOT("upload a full snapshot"),
-        RETENTION("delete expired objects");
+        RETENTION("delete expired objects"),
+        LINEAGE("compare the timelines");
 
         private final String text;
 
@@ -45,6 +49,8 @@ final class BackupHealth {
     private final Map<Job, String> failures = new ConcurrentSkipListMap<>();
     private volatile @Nullable Instant newest;
     private volatile boolean stopped;
+    private volatile Optional<Problem> conflict = Optional.empty();
+    private volatile int rivalCount;
 
     BackupHealth(BackupSettings settings, InstantSource clock, MeterRegistry meters) {
         this.settings = settings;
@@ -59,6 +65,11 @@ final class BackupHealth {
                 () -> age().toMillis() / 1e3,
                 meters);
         ProcessMeters.gauge(
+                "muster_backup_conflicting_timelines",
+                "Timelines with writes that this cluster lacks, or that a restore would take in place of its own.",
+                () -> rivalCount,
+                meters);
+        ProcessMeters.gauge(
                 "muster_backup_max_lag_seconds",
                 "The value of --backup-max-lag.",
                 () -> settings.maxLag().toMillis() / 1e3,
@@ -70,6 +81,31 @@ final class BackupHealth {
         if (head.restorable()) {
             newest = head.time();
         }
+    }
+
+    /// Takes note of the timelines that keep a restore from giving this cluster's state.
+    ///
+    /// @param lacked false if the cluster has their writes, but an operator has dropped its own
+    void found(List<TimelineSummary> rivals, boolean lacked) {
+        String names = LineageText.names(rivals);
+        String backup = "the backup at " + settings.url();
+        String problem = lacked
+                ? backup + " has writes that this cluster is not known to have, in the timeline " + names
+                : "a restore of " + backup + " would not have this cluster's writes, which an operator has dropped"
+                        + " in favour of the timeline " + names;
+        String remedy = "compare the timelines with etcdctl backup list. To get that state, stop all members and run"
+                + " etcdctl backup restore with its --timeline; to keep this one, run etcdctl backup drop --backup-url "
+                + settings.url() + " --timeline " + names;
+        Optional<Problem> now = rivals.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Problem(true, "backup-conflict", "", problem, remedy));
+        if (!now.equals(conflict)) {
+            now.ifPresentOrElse(
+                    found -> LOG.error("{}", found.line()),
+                    () -> LOG.info("{} no longer conflicts with this cluster", backup));
+        }
+        conflict = now;
+        rivalCount = rivals.size();
     }
 
     void failed(Job job, Exception cause) {
@@ -110,7 +146,7 @@ final class BackupHealth {
     }
 
     List<Problem> warnings() {
-        List<Problem> found = new ArrayList<>();
+        List<Problem> found = new ArrayList<>(conflict.stream().toList());
         if (age().compareTo(settings.maxLag().multipliedBy(LAGS_UNTIL_WARNING)) > 0) {
             Instant known = newest;
             found.add(

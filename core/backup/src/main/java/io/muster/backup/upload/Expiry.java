@@ -3,12 +3,21 @@ package io.muster.backup.upload;
 import io.muster.backup.format.BackupObject.Full;
 import io.muster.backup.format.Timeline;
 import io.muster.backup.format.TimelineId;
+import io.muster.backup.lineage.Ancestry;
+import io.muster.backup.lineage.BackupLineage;
+import io.muster.backup.lineage.LineageReader;
+import io.muster.backup.lineage.TimelineSummary;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
-/// Deletes what no state within the retention period needs. Other clusters and histories are left alone.
+/// Deletes what no state within the retention period needs. Other clusters and histories are left alone, and so is
+/// a timeline with writes that this cluster lacks.
 record Expiry(Timeline timeline, Duration retention, Instant now) {
     /// Takes the timeline's snapshots, oldest first; none unless its newest state is restorable.
     void run(List<Full> snapshots) throws IOException {
@@ -27,14 +36,8 @@ record Expiry(Timeline timeline, Duration retention, Instant now) {
             }
             timeline.deleteChangesBefore(old.getLast().index() + 1);
         }
-        for (TimelineId id : snapshots.isEmpty() || retention.isZero() ? List.<TimelineId>of() : own) {
-            Timeline earlier = new Timeline(timeline.store(), id, timeline.key());
-            if (id.number() < timeline.id().number()
-                    && earlier.soundHead()
-                            .map(head -> head.time().isBefore(cutoff))
-                            .orElse(!old.isEmpty())) {
-                earlier.deleteAll();
-            }
+        if (!snapshots.isEmpty() && !retention.isZero()) {
+            deleteOthers(own, cutoff);
         }
         for (TimelineId id : own) {
             timeline.store()
@@ -44,6 +47,46 @@ record Expiry(Timeline timeline, Duration retention, Instant now) {
                             snapshots.isEmpty()
                                     ? Instant.MIN
                                     : snapshots.getLast().time());
+        }
+    }
+
+    private void deleteOthers(List<TimelineId> ofHistory, Instant cutoff) throws IOException {
+        List<Timeline> old = new ArrayList<>();
+        for (TimelineId id : ofHistory) {
+            Timeline other = new Timeline(timeline.store(), id, timeline.key());
+            if (!id.equals(timeline.id())
+                    && !other.isUnused()
+                    && other.soundHead()
+                            .map(head -> head.time().isBefore(cutoff))
+                            .orElse(true)) {
+                old.add(other);
+            }
+        }
+        if (old.isEmpty()) {
+            return;
+        }
+        LineageReader reader = new LineageReader(timeline.store(), timeline.key());
+        BackupLineage lineage = reader.read();
+        // A cluster that was itself given up must not be the only one left with some writes.
+        Optional<TimelineSummary> own = lineage.find(timeline.id()).filter(found -> !found.isDropped());
+        if (own.isEmpty()) {
+            return;
+        }
+        List<TimelineSummary> lacked = lineage.lackedBy(own.get());
+        Map<TimelineId, Boolean> expired = lineage.timelines().stream()
+                .collect(Collectors.toMap(
+                        each -> each.id().withBranch(""),
+                        each -> !lacked.contains(each) && each.time().isBefore(cutoff),
+                        Boolean::logicalAnd));
+        old.removeIf(other -> !expired.getOrDefault(other.id(), false));
+        Ancestry flattened = lineage.flattened(own.get());
+        if (!old.isEmpty() && !flattened.equals(own.get().ancestry())) {
+            reader.records().add(timeline.id(), flattened.withoutDrop(), now);
+        }
+        for (Timeline other : old) {
+            other.deleteAll();
+            // Last, or an interruption would bring dropped writes back.
+            reader.records().deleteAll(other.id());
         }
     }
 }

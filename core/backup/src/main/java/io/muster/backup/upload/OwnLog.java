@@ -159,7 +159,8 @@ final class OwnLog {
         return Optional.empty();
     }
 
-    private List<Operation> read(long from, long through) throws IOException {
+    /// The entry `from`, and as many more as fit an object.
+    List<Operation> read(long from, long through) throws IOException {
         try {
             List<Operation> entries = source.log().read(from, through, OBJECT_BYTES).stream()
                     .map(entry -> Operation.decode(entry.payload()))

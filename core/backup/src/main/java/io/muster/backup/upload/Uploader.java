@@ -36,7 +36,8 @@ final class Uploader {
     private final WriterTurn turn;
     private final OwnLog log;
     private final TimelineSearch search;
-    private volatile Optional<Timeline> continued = Optional.empty();
+    private final LineageWatch lineage;
+    private Optional<Found> continued = Optional.empty();
     // Present while this member has uploaded nothing after that head.
     private Optional<Head> written = Optional.empty();
     private List<LogPoint> compared = List.of();
@@ -59,11 +60,7 @@ final class Uploader {
         this.turn = new WriterTurn(member.id());
         this.log = new OwnLog(source);
         this.search = new TimelineSearch(source, store, log);
-    }
-
-    /// The timeline that the member's log continued at the last round, as far as it could tell.
-    Optional<Timeline> continued() {
-        return continued;
+        this.lineage = new LineageWatch(source, store, health);
     }
 
     /// Reads the head, and uploads the new entries if it is this member's turn.
@@ -77,16 +74,23 @@ final class Uploader {
         // Another member may have begun a timeline while this one failed.
         boolean searchAll = interrupted;
         interrupted = true;
-        Optional<Found> found = find(searchAll, last);
-        continued = found.map(Found::timeline);
-        boolean done = continueFrom(found, last);
+        boolean done;
+        try {
+            continued = find(searchAll, last);
+            done = continueFrom(continued, last);
+        } catch (IOException e) {
+            lineage.afterFailure(continued, last);
+            throw e;
+        }
+        lineage.afterRound(continued, last);
         interrupted = !done;
         return done;
     }
 
     // While this timeline is in use, the others are rarely read: a member that stepped in may have begun a later one.
     private Optional<Found> find(boolean searchAll, boolean last) throws IOException, InterruptedException {
-        Optional<TimelineId> known = continued.map(Timeline::id).filter(search.first()::sharesHistoryWith);
+        Optional<TimelineId> known =
+                continued.map(found -> found.timeline().id()).filter(search.first()::sharesHistoryWith);
         if (!searchAll && known.isPresent() && roundsUntilSearch-- > 0) {
             Optional<Found> found = search.read(known.get());
             Optional<Head> head = found.map(Found::head);
@@ -234,17 +238,11 @@ final class Uploader {
         noteWritten(timeline, head);
         markedTerm = 0;
         roundsUntilSearch = 1;
-        continued = Optional.of(timeline);
         LOG.info(
                 "beginning the backup timeline {} at {}, because {}",
                 timeline.id(),
                 source.settings().url(),
                 reason);
-        if (!existing.stream().allMatch(timeline.id()::sharesHistoryWith)) {
-            LOG.warn(
-                    "{} also has backups of another cluster or history; they are kept apart, and never expire",
-                    source.settings().url());
-        }
         // Of two clusters that begin in one folder at once, at least one sees the other before it uploads any data.
         Optional<Found> begun = search.read(timeline.id());
         if (begun.isEmpty() || !begun.get().head().equals(head) || isShared(begun.get())) {
@@ -272,7 +270,7 @@ final class Uploader {
                 .filter(first::sharesHistoryWith)
                 .findFirst()
                 .orElse(first);
-        return search.open(highest).isUnused() ? highest : highest.next();
+        return lineage.unmentioned(search.open(highest).isUnused() ? highest : highest.next());
     }
 
     private void extend(Found found, Surplus surplus, Position own, Optional<Instant> confirmed) throws IOException {
@@ -355,6 +353,7 @@ final class Uploader {
 
     private void noteWritten(Timeline timeline, Head head) {
         written = Optional.of(head);
+        continued = Optional.of(new Found(timeline, head, List.of()));
         health.saw(head);
         keepFrom(timeline, head);
     }

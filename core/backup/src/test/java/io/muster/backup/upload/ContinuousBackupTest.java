@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.muster.backup.format.BackupObject.Full;
+import io.muster.backup.lineage.TimelineDrop;
 import io.muster.backup.restore.Inventory;
 import io.muster.backup.restore.RestorePoint;
 import io.muster.common.cluster.Feature;
@@ -154,6 +155,10 @@ class ContinuousBackupTest {
             cluster.write(writes);
             cluster.startBackup(1);
             assertEquals(2, cluster.awaitBackup().id().number());
+            assertThrows(IOException.class, cluster::assertRestoresV2);
+            Inventory first = cluster.catalog().timelines().getFirst();
+            var _ = new TimelineDrop(first.timeline().store(), cluster.key)
+                    .perform(List.of(first.id().toString()), cluster.now());
             cluster.assertRestoresV2();
         }
     }

@@ -1,0 +1,208 @@
+package io.muster.backup.upload;
+
+import io.muster.backup.format.Head;
+import io.muster.backup.format.LogPoint;
+import io.muster.backup.format.TimelineId;
+import io.muster.backup.lineage.Ancestry;
+import io.muster.backup.lineage.BackupLineage;
+import io.muster.backup.lineage.LineageReader;
+import io.muster.backup.lineage.TimelineSummary;
+import io.muster.backup.store.ObjectStore;
+import io.muster.backup.upload.BackupHealth.Job;
+import io.muster.backup.upload.OwnLog.Relation;
+import io.muster.backup.upload.TimelineSearch.Found;
+import io.muster.common.os.Reason;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the records of the member's timeline complete, and reports the writes in the target that the cluster lacks.
+/// Every member runs it after the rounds of its [Uploader], on that thread.
+final class LineageWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackup.class);
+    private static final int ROUNDS_BETWEEN_READS = 4;
+    // By then, the member has applied whatever another one has uploaded before the failure.
+    private static final int NOTED_FAILURES = 2;
+
+    private final BackupSource source;
+    private final BackupHealth health;
+    private final LineageReader reader;
+    private final OwnLog log;
+    private final PrunedPoints pruned;
+    private final OwnAncestry ancestry;
+    private Optional<Seat> examined = Optional.empty();
+    private boolean recorded;
+    private boolean suspicious;
+    private int idleRounds;
+    private int failures;
+
+    /// The member's place in the target.
+    ///
+    /// @param proved whether its log has the timeline's head
+    /// @param writes whether it has written that head
+    private record Seat(TimelineId timeline, boolean proved, boolean writes) {}
+
+    LineageWatch(BackupSource source, ObjectStore store, BackupHealth health) {
+        this.source = source;
+        this.health = health;
+        this.reader = new LineageReader(store, source.settings().key());
+        this.log = new OwnLog(source);
+        this.pruned = new PrunedPoints(source, log);
+        this.ancestry = new OwnAncestry(source, store);
+    }
+
+    /// Call after a round without a failure.
+    ///
+    /// @param found the timeline that the member continues, with its newest head
+    /// @param last whether the member is stopping, so that only a new timeline's first record is worth the time
+    void afterRound(Optional<Found> found, boolean last) throws InterruptedException {
+        failures = 0;
+        Optional<Seat> seat = seatIn(found);
+        boolean moved = !seat.equals(examined);
+        recorded &= !moved;
+        if (moved || (!last && (suspicious || health.isFailing(Job.LINEAGE) || isDue()))) {
+            examine(seat, last);
+        }
+        if (seat.filter(Seat::proved).isPresent()) {
+            remember(() -> pruned.saw(found.orElseThrow().head().point(), recorded));
+        }
+    }
+
+    /// Call after a round that has failed. The target may still be readable.
+    void afterFailure(Optional<Found> found, boolean last) throws InterruptedException {
+        if (failures++ < NOTED_FAILURES) {
+            remember(pruned::addFollowing);
+        }
+        recorded = false;
+        if (!last && isDue()) {
+            examine(seatIn(found), false);
+        }
+    }
+
+    /// The first name from this one on to which no record of a deleted timeline applies.
+    TimelineId unmentioned(TimelineId wanted) throws IOException {
+        int used = 0;
+        try {
+            used = reader.read().lastNumber(wanted);
+        } catch (IOException e) {
+            // Another cluster's folder must not keep this one from its backup.
+            health.failed(Job.LINEAGE, e);
+        }
+        TimelineId id = wanted;
+        while (id.number() <= used || reader.records().exist(id)) {
+            id = id.next();
+        }
+        return id;
+    }
+
+    private boolean isDue() {
+        return ++idleRounds >= ROUNDS_BETWEEN_READS;
+    }
+
+    private Optional<Seat> seatIn(Optional<Found> found) throws InterruptedException {
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        Head head = found.get().head();
+        if (head.writer() == source.member().id() && log.relationTo(head.point()) == Relation.AHEAD) {
+            try {
+                // The status may not show the last applied entries yet.
+                var _ = log.position();
+            } catch (IOException e) {
+                return Optional.empty();
+            }
+        }
+        boolean proved = head.point().isKnown() && log.relationTo(head.point()) == Relation.CONTAINED;
+        return Optional.of(new Seat(
+                found.get().timeline().id(),
+                proved,
+                proved && head.writer() == source.member().id()));
+    }
+
+    private void examine(Optional<Seat> seat, boolean last) throws InterruptedException {
+        idleRounds = 0;
+        if (source.isInDoubt() || source.member().history() == 0) {
+            return;
+        }
+        try {
+            if (seat.filter(Seat::proved).isPresent()) {
+                record(seat.get());
+            } else if (source.leads() && !last) {
+                compareWithoutTimeline();
+            } else if (seat.isPresent() && !last) {
+                BackupLineage lineage = reader.read();
+                lineage.find(seat.get().timeline).ifPresent(own -> report(lineage, own, false));
+            }
+            examined = seat;
+            health.succeeded(Job.LINEAGE);
+        } catch (IOException | RuntimeException e) {
+            if (failures == 0) {
+                health.failed(Job.LINEAGE, e);
+            }
+        }
+    }
+
+    private void record(Seat seat) throws IOException {
+        BackupLineage stored = reader.read();
+        Optional<TimelineSummary> before = stored.find(seat.timeline);
+        if (before.isEmpty()) {
+            // Its folder has forked, and the cluster is about to leave it.
+            return;
+        }
+        TimelineSummary proved = ancestry.extend(
+                before.get(),
+                stored,
+                sharedLog(seat.writes ? Long.MAX_VALUE : before.get().start()));
+        TimelineSummary own = proved.plus(stored.with(proved).flattened(proved));
+        report(stored.with(own), own, seat.writes);
+        if (!own.ancestry().equals(before.get().ancestry())) {
+            reader.records()
+                    .add(own.id(), own.ancestry().withoutDrop(), source.clock().instant());
+        }
+        recorded = failures == 0;
+    }
+
+    // The cluster cannot begin a timeline, for example because the target refuses writes.
+    private void compareWithoutTimeline() throws IOException, InterruptedException {
+        BackupLineage stored = reader.read();
+        if (source.catchUp().isEmpty()) {
+            return;
+        }
+        LogPoint end = log.position().point();
+        var unnamed =
+                new TimelineId(source.member().clusterId(), source.member().history(), 0);
+        var blank = new TimelineSummary(
+                unnamed, end.index(), end.index(), end.index(), end, Instant.MAX, 0, true, Ancestry.UNKNOWN);
+        TimelineSummary own = ancestry.extend(blank, stored, sharedLog(Long.MAX_VALUE));
+        report(stored.with(own), own, false);
+    }
+
+    private SharedLog sharedLog(long limit) throws IOException {
+        return new SharedLog(log, source.log().firstIndex(), pruned.read(), limit);
+    }
+
+    // Unless the member is sure, the one that uploads has a round to record what only that one can prove.
+    private void report(BackupLineage lineage, TimelineSummary own, boolean sure) {
+        List<TimelineSummary> rivals = lineage.rivals(own);
+        if (rivals.isEmpty() || sure || suspicious) {
+            health.found(rivals, !lineage.lackedBy(own).isEmpty());
+        }
+        suspicious = !rivals.isEmpty();
+    }
+
+    private interface FileWork {
+        void run() throws IOException;
+    }
+
+    // Without the file, the member may later report writes that it has; that is no reason to stop the backup.
+    private static void remember(FileWork work) {
+        try {
+            work.run();
+        } catch (IOException e) {
+            LOG.debug("cannot save the entries at which the backup may end: {}", Reason.of(e));
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.muster.backup.upload;
+
+import io.muster.backup.format.Timeline;
+import io.muster.backup.format.TimelineId;
+import io.muster.backup.lineage.Ancestry;
+import io.muster.backup.lineage.Arrivals;
+import io.muster.backup.lineage.BackupLineage;
+import io.muster.backup.lineage.BackupOrigin;
+import io.muster.backup.lineage.Extents;
+import io.muster.backup.lineage.LogPrefix;
+import io.muster.backup.lineage.TimelineSummary;
+import io.muster.backup.store.ObjectStore;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.offline.SnapshotStamp;
+import io.muster.storage.BackupFile;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds what a member can add to the records of its timeline, from its data directory and its log. For one thread.
+final class OwnAncestry {
+    private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackup.class);
+
+    private final BackupSource source;
+    private final ObjectStore store;
+    private final Map<Search, Long> shared = new HashMap<>();
+    private final Map<TimelineId, OptionalLong> stamped = new HashMap<>();
+    private boolean warned;
+
+    // A search is worth repeating only from another timeline, or with other means.
+    private record Search(TimelineId own, TimelineId other, long limit) {}
+
+    OwnAncestry(BackupSource source, ObjectStore store) {
+        this.source = source;
+        this.store = store;
+    }
+
+    /// The member's timeline with those facts.
+    TimelineSummary extend(TimelineSummary own, BackupLineage lineage, SharedLog log) throws IOException {
+        BackupOrigin origin = origin(own, lineage);
+        TimelineSummary known =
+                own.plus(new Ancestry(Optional.empty(), Extents.NONE, origin, arrivals(own, origin), 0));
+        List<TimelineSummary> lacked = lineage.with(known).lackedBy(known);
+        List<LogPrefix> found = new ArrayList<>();
+        for (TimelineSummary other : lineage.timelines()) {
+            // Another history has the same entries only before a forced start.
+            if (!other.id().equals(own.id()) && (other.id().sharesHistoryWith(own.id()) || lacked.contains(other))) {
+                found.add(new LogPrefix(other.id(), sharedWith(other, own, log)));
+            }
+        }
+        Extents shares = Extents.of(found.stream()).upTo(own.end());
+        return known.plus(new Ancestry(parent(own, shares, lineage), shares, BackupOrigin.NONE, Arrivals.NONE, 0));
+    }
+
+    private long sharedWith(TimelineSummary other, TimelineSummary own, SharedLog log) throws IOException {
+        Search search = new Search(own.id(), other.id(), log.limit());
+        if (!shared.containsKey(search)) {
+            shared.put(search, log.search(open(other)));
+        }
+        return Math.max(
+                shared.getOrDefault(search, 0L),
+                log.hasTipOf(other) ? other.tip().index() : 0);
+    }
+
+    private static Optional<TimelineId> parent(TimelineSummary own, Extents shares, BackupLineage lineage) {
+        return lineage.timelines().stream()
+                .filter(each ->
+                        shares.has(each.id()) && !lineage.ancestors(each).contains(own.id()))
+                .filter(each -> each.id().sharesHistoryWith(own.id())
+                        ? each.id().number() < own.id().number()
+                        : shares.at(each.id()) < own.start())
+                .map(TimelineSummary::id)
+                .max(Comparator.<TimelineId>comparingLong(shares::at).thenComparingInt(TimelineId::number));
+    }
+
+    private BackupOrigin origin(TimelineSummary own, BackupLineage lineage) throws IOException {
+        Optional<String> text = source.log().read(BackupFile.ORIGIN);
+        if (text.isEmpty()) {
+            return own.ancestry().origin().source().isPresent() ? BackupOrigin.NONE : ofSnapshotFile(own, lineage);
+        }
+        try {
+            // A member that was restored late has found its own cluster's timeline among those to drop.
+            return BackupOrigin.parse(text.get()).only(id -> !id.sharesHistoryWith(own.id()));
+        } catch (IllegalArgumentException e) {
+            if (!warned) {
+                warned = true;
+                LOG.warn("ignoring the file backup-origin in the data directory, because {}", e.getMessage());
+            }
+            return BackupOrigin.NONE;
+        }
+    }
+
+    private BackupOrigin ofSnapshotFile(TimelineSummary own, BackupLineage lineage) throws IOException {
+        Optional<SnapshotStamp> stamp = source.log().read(BackupFile.STAMP).flatMap(SnapshotStamp::parse);
+        for (TimelineSummary other : stamp.isEmpty() ? List.<TimelineSummary>of() : lineage.timelines()) {
+            // A file can have only the v2 keys of a cluster.
+            if (!other.id().sharesHistoryWith(own.id()) && (stamp.orElseThrow().hasV3() || other.revision() == 0)) {
+                if (!stamped.containsKey(other.id())) {
+                    stamped.put(other.id(), SharedLog.indexOf(stamp.orElseThrow(), open(other)));
+                }
+                OptionalLong index = stamped.getOrDefault(other.id(), OptionalLong.empty());
+                if (index.isPresent()) {
+                    return lineage.restored(new LogPrefix(other.id(), index.getAsLong()), "", List.of());
+                }
+            }
+        }
+        return BackupOrigin.NONE;
+    }
+
+    private Arrivals arrivals(TimelineSummary own, BackupOrigin origin) {
+        Arrivals recorded = own.ancestry().arrivals();
+        Map<Boolean, Set<Long>> hasStarted = source.member().members().stream()
+                .collect(Collectors.partitioningBy(
+                        member -> !member.clientUrls().isEmpty(),
+                        Collectors.mapping(MemberInfo::id, Collectors.toSet())));
+        return new Arrivals(
+                origin.source().isPresent() ? hasStarted.getOrDefault(false, Set.of()) : Set.of(),
+                hasStarted.getOrDefault(true, Set.of()).stream()
+                        .filter(recorded::awaits)
+                        .collect(Collectors.toSet()));
+    }
+
+    private Timeline open(TimelineSummary timeline) {
+        return new Timeline(store, timeline.id(), source.settings().key());
+    }
+}

@@ -1,0 +1,92 @@
+package io.muster.backup.upload;
+
+import io.muster.backup.format.LogPoint;
+import io.muster.backup.upload.OwnLog.Relation;
+import io.muster.consensus.Operation;
+import io.muster.storage.BackupFile;
+import java.io.IOException;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Remembers the entries at which a timeline may end, so that the member can still prove that it has them after it has
+/// pruned its log: the last head that it has seen, and the entries that followed when the target began to fail.
+///
+/// Only the file has them, because the storage deletes that when the log is replaced by another member's, which may be
+/// from another fork. A damaged line matches no entry. For one thread.
+final class PrunedPoints {
+    // More than a cluster writes between two heads.
+    private static final int MAX_FOLLOWING = 50_000;
+    private static final int MAX_POINTS = 2 * MAX_FOLLOWING;
+    private static final Pattern LINE = Pattern.compile("(\\d{1,18}) (\\p{XDigit}{1,16})");
+
+    private final BackupSource source;
+    private final OwnLog log;
+
+    PrunedPoints(BackupSource source, OwnLog log) {
+        this.source = source;
+        this.log = log;
+    }
+
+    /// Fingerprints by Raft index.
+    NavigableMap<Long, Long> read() throws IOException {
+        NavigableMap<Long, Long> points = new TreeMap<>();
+        source.log().read(BackupFile.PROOFS).orElse("").lines().forEach(line -> {
+            Matcher point = LINE.matcher(line);
+            if (point.matches()) {
+                points.put(Long.parseLong(point.group(1)), Long.parseUnsignedLong(point.group(2), 16));
+            }
+        });
+        return points;
+    }
+
+    /// Adds a head that the log contains.
+    ///
+    /// @param recorded whether the target has all that the earlier points can prove
+    void saw(LogPoint head, boolean recorded) throws IOException {
+        NavigableMap<Long, Long> before = read();
+        NavigableMap<Long, Long> points = recorded ? new TreeMap<>() : new TreeMap<>(before);
+        points.put(head.index(), head.fingerprint());
+        if (!points.equals(before) && points.size() <= MAX_POINTS) {
+            save(points, head);
+        }
+    }
+
+    /// Adds the entries after the last known one, of which the target may have some.
+    void addFollowing() throws IOException {
+        NavigableMap<Long, Long> points = read();
+        long next = points.isEmpty() ? source.log().firstIndex() : points.lastKey() + 1;
+        long through = Math.min(source.member().status().index(), next + MAX_FOLLOWING - 1 - points.size());
+        Optional<LogPoint> last = Optional.empty();
+        while (next <= through && next >= source.log().firstIndex()) {
+            List<Operation> entries = log.read(next, through);
+            for (Operation entry : entries) {
+                LogPoint point = LogPoint.of(next++, entry);
+                if (point.isKnown()) {
+                    points.put(point.index(), point.fingerprint());
+                    last = Optional.of(point);
+                }
+            }
+        }
+        if (last.isPresent()) {
+            save(points, last.get());
+        }
+    }
+
+    private void save(NavigableMap<Long, Long> points, LogPoint newest) throws IOException {
+        source.log()
+                .save(
+                        BackupFile.PROOFS,
+                        points.entrySet().stream()
+                                .map(point -> point.getKey() + " " + Long.toHexString(point.getValue()) + "\n")
+                                .collect(Collectors.joining()));
+        // The log may have been replaced since the file was read.
+        if (log.relationTo(newest) != Relation.CONTAINED) {
+            source.log().save(BackupFile.PROOFS, "");
+        }
+    }
+}
