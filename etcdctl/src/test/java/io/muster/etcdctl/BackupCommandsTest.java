@@ -162,6 +162,24 @@ class BackupCommandsTest {
     }
 
     @Test
+    void aBackupOf030ContinuesWithoutAGapAfterAnUpgradeDuringAnOutage() throws Exception {
+        OldData.unpack(OldData.OUTAGE_OF_4DCD54F2, root);
+        try (Server member = member("live")) {
+            Eventually.await("format 2", () -> objects("").toString().contains("/heads/"));
+            member.ok("put late after-the-upgrade");
+            awaitBackup();
+        }
+        assertEquals(1, objects(".db").size());
+        assertContains("(revision 2, ", ok("verify"));
+        restore("--time=" + Files.readString(root.resolve("moment")).strip());
+        try (Server restored = new Server(root.resolve("restored"))) {
+            CommandLine read = CommandLine.run(
+                    Map.of("ETCDCTL_API", "2"), "", List.of("--endpoints=" + restored.url(), "get", "/precious"));
+            assertEquals("during-the-outage\n", read.out(), read.err());
+        }
+    }
+
+    @Test
     void refusesEveryMissingOrDamagedObject() throws IOException {
         OldData.unpack(OldData.BACKUP_1, root.resolve("backup"));
         for (Path object : objects("")) {

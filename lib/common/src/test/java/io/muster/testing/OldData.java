@@ -71,6 +71,10 @@ public final class OldData {
     /// changes both have data. `listing.json` and `listing-v3.json` are the members' last listings.
     public static final String BACKUPS_OF_4DCD54F2 = "muster-4dcd54f2-backups.zip";
 
+    /// The member `live/m1` of 0.3.0 and its continuous `backup`, which was unreachable for the last three of the
+    /// member's snapshots. The v2 key `/precious` existed only then, at the time in `moment`.
+    public static final String OUTAGE_OF_4DCD54F2 = "muster-4dcd54f2-outage.zip";
+
     /// A continuous backup of format 1: a snapshot and changes, with v2 and v3 keys, a lease and a user.
     public static final String BACKUP_1 = "backup-1.zip";
 
