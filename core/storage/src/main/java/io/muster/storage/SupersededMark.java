@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The file `member/superseded`: the member has learned that a restored cluster has succeeded its own. As with the
-/// [RemovalMark], only its presence counts.
+/// The file `member/superseded`: the member has learned that a restored cluster has succeeded its own.
+/// As with the [RemovalMark], only its presence counts.
 public final class SupersededMark {
     private static final String FILE = "superseded";
 

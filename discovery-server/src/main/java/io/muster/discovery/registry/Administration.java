@@ -113,8 +113,8 @@ public final class Administration {
         }
     }
 
-    /// Drops the members and the heartbeat of a cluster, and lets any cluster publish next. A token that has expired
-    /// or was deleted is forgotten, so that its cluster can recreate it.
+    /// Drops the members and the heartbeat of a cluster, and lets any cluster publish next. A token that
+    /// has expired or was deleted is forgotten, so that its cluster can recreate it.
     ///
     /// @return false when the token is unknown
     public boolean resetCluster(Token token) throws RegistryUnavailable {

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a member that has seen its history superseded from starting again, even if no record can be read then.
+/// Keeps a member that has seen its history superseded from starting again, whatever it can read then.
 final class OwnSupersession {
     private OwnSupersession() {}
 

@@ -39,8 +39,8 @@ public record PublicationRules(TokenState state) {
                 state.announced().map(Announcements::sequence).orElse(0L));
     }
 
-    /// For a write of [TokenKey#HEARTBEAT]. The token's cluster writes the first one. It names the keys of the
-    /// cluster secret, with which a new machine signs its claim.
+    /// For a write of [TokenKey#HEARTBEAT]. The token's cluster writes the first one. It names the keys
+    /// of the cluster secret, with which a new machine signs its claim.
     public Optional<TokenFailure> heartbeat(String text) {
         SignedHeartbeat next = SignedHeartbeat.parse(text).orElse(null);
         if (next == null) {

@@ -87,7 +87,7 @@ public record TokenState(
                 .filter(found -> found.isOf(cluster, moved.text())));
     }
 
-    /// Whether the heartbeat bars a history from publishing. After a succession, that includes 0 for an unknown one.
+    /// Whether the heartbeat bars a history from publishing. After a succession, it also bars 0 (unknown).
     public boolean bars(long history) {
         return SignedHeartbeat.parse(heartbeat.text())
                 .map(found -> found.heartbeat().superseded())

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The job of a running member with `--backup-restore-after`. It watches the register and the backup target
-/// for a succession, each independently and also without a quorum, and has a [HeartbeatRenewal] renew the heartbeat.
+/// for a succession, each independently and also without a quorum. A [HeartbeatRenewal] does the writing.
 public final class HeartbeatJob implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatJob.class);
     private static final Duration TICK = Duration.ofMillis(200);
@@ -82,7 +82,7 @@ public final class HeartbeatJob implements AutoCloseable {
         loop.start();
     }
 
-    /// Completes with the member's history once that is superseded, on the job's loop. The member must then stop.
+    /// Completes on the job's loop with the member's history, once that is superseded. It must then stop.
     public CompletableFuture<Long> superseded() {
         return ended;
     }

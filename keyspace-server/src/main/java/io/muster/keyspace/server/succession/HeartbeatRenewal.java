@@ -25,12 +25,12 @@ import org.slf4j.LoggerFactory;
 
 /// What a member does about each reading of its register. For the loop of its [HeartbeatJob].
 ///
-/// - **It reads, confirms its quorum, and replaces exactly what it has read.** So a heartbeat never replaces a
-///   claim that its writer has not seen, and a member without a quorum writes none.
+/// - **It reads, confirms its quorum, and replaces exactly what it has read.** So a heartbeat never
+///   replaces a claim that its writer has not seen, and a member without a quorum writes none.
 /// - **The leader renews.** Another member does so later, because the leader may not reach the register.
 /// - **Another cluster's heartbeat is taken over only once it has stopped changing,** as after an operator's
-///   restore or a forced start. That supersedes nothing: this cluster may be a copy, and the other one cut off.
-/// - **A heartbeat allows a restore only once every member was seen to stay out,** and while none is known not to.
+///   restore or a forced start. That supersedes nothing: this may be a copy, and the other one cut off.
+/// - **A heartbeat allows a restore only once every member was seen to stay out,** until one would not.
 final class HeartbeatRenewal {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatJob.class);
     private static final int FOLLOWER_RENEWALS = 2;

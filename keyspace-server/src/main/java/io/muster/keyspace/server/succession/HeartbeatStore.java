@@ -20,7 +20,7 @@ public interface HeartbeatStore {
     /// A linearizable read.
     CompletableFuture<Content> read();
 
-    /// Writes the text, unless the place has changed since it was read. A write that fails may have been made.
+    /// Writes the text, unless the place has changed since it was read. A failed write may be made.
     ///
     /// @return the new content; empty if another write came first
     CompletableFuture<Optional<Content>> replace(Content before, String text);
