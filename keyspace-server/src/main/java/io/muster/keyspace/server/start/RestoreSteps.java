@@ -7,6 +7,8 @@ import io.muster.keyspace.server.succession.HeartbeatReading;
 import io.muster.keyspace.server.succession.HeartbeatWrite;
 import io.muster.member.backup.TargetState;
 import io.muster.member.cluster.PeerProbe;
+import io.muster.member.cluster.PublishedCluster;
+import io.muster.member.cluster.RunningCluster;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -45,7 +47,8 @@ record RestoreSteps(StartInput in, HeartbeatReading.Present register, int size, 
                 in,
                 Stream.concat(published.peerUrls().stream(), roster.peerUrls().stream())
                         .toList(),
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                published.cluster().map(PublishedCluster::clusterId).orElse(0L));
     }
 
     /// The step of a server whose cluster has formed. Empty if a member responds, or without the setting.
@@ -53,9 +56,11 @@ record RestoreSteps(StartInput in, HeartbeatReading.Present register, int size, 
     /// @param peerUrls where members may run, besides the addresses in the heartbeat
     /// @param size the number of voters that a successor is to have; empty for the lost cluster's
     static Optional<StartStep> next(StartInput in, List<String> peerUrls, OptionalInt size) {
-        if (!isEnabled(in.settings())) {
-            return Optional.empty();
-        }
+        return isEnabled(in.settings()) ? next(in, peerUrls, size, 0) : Optional.empty();
+    }
+
+    /// @param publishedId that of the token's cluster, which an operator may have restored under another ID
+    private static Optional<StartStep> next(StartInput in, List<String> peerUrls, OptionalInt size, long publishedId) {
         HeartbeatReading reading = in.need(new StartQuery.ReadHeartbeat());
         Optional<ClusterHeartbeat> heartbeat = heartbeat(reading);
         if (reading instanceof HeartbeatReading.Present claim
@@ -74,7 +79,7 @@ record RestoreSteps(StartInput in, HeartbeatReading.Present register, int size, 
                         .byUrl());
         List<PeerProbe.Responding> members = PeerProbe.responding(probes(replies)).stream()
                 .filter(found -> heartbeat
-                        .filter(last -> last.supersedes(found.cluster().history()))
+                        .filter(last -> !mayJoin(found.cluster(), last, publishedId))
                         .isEmpty())
                 .toList();
         if (!members.isEmpty()) {
@@ -237,6 +242,11 @@ record RestoreSteps(StartInput in, HeartbeatReading.Present register, int size, 
 
     private String purpose() {
         return "restore " + Long.toHexString(register.heartbeat().clusterId());
+    }
+
+    private static boolean mayJoin(RunningCluster cluster, ClusterHeartbeat last, long publishedId) {
+        return (cluster.clusterId() == last.clusterId() || cluster.clusterId() == publishedId)
+                && !last.supersedes(cluster.history());
     }
 
     private static void reportLeaderless(StartInput in, List<PeerProbe.Responding> members) {

@@ -100,12 +100,16 @@ class RestoreStepsTest {
 
     static Stream<Arguments> obstacles() {
         var content = new HeartbeatStore.Content("", "");
+        var stranger = new RunningCluster(5, List.of(), List.of(), 5, 1, 1, ClusterMode.UNSET, RIVAL);
         var tls = new PeerProbe.RefusedByTls(url("c"), new TlsRefusal.UnknownCa(true), "unknown authority");
         return Stream.of(
                 obstacle("unknown authority", start -> start.probes.put(url("c"), tls)),
                 obstacle(
                         "may still run",
                         start -> start.probes.put(url("moved"), new PeerProbe.Unknown(url("moved"), "timeout"))),
+                obstacle(
+                        "cluster 5]",
+                        start -> start.probes.put(url("c"), new PeerProbe.Responding(url("c"), stranger))),
                 obstacle("only 1 of 3", start -> waitsAt(start, "b", CLUSTER + 1)),
                 obstacle("target can be read: 503", start -> start.backup = new TargetState.Unreadable("503")),
                 obstacle(
