@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 record HealingWait(World world, Machines machines) {
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
     private static final long EXCUSE_NANOS = TimeUnit.SECONDS.toNanos(45);
+    // A claim or a renewal may be on its way when the faults end.
+    private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(4);
 
     /// After the last fault. Empty if the faults have left the machines no way to heal.
@@ -25,7 +27,10 @@ record HealingWait(World world, Machines machines) {
             machines.discovery().empty();
         }
         long begin = world.timeline().nanos();
-        while (!isWhole()) {
+        while (!isWhole() || mayBeClaimed(begin)) {
+            if (world.timeline().nanos() - begin > EXCUSE_NANOS) {
+                stopSurvivors();
+            }
             Optional<Item> excuse = world.timeline().nanos() - begin > EXCUSE_NANOS ? excuse() : Optional.empty();
             excuse.ifPresent(world.coverage()::count);
             if (excuse.isPresent() || machines.checks().isExcused()) {
@@ -86,7 +91,48 @@ record HealingWait(World world, Machines machines) {
                         .isPresent());
     }
 
+    private boolean mayBeClaimed(long sinceNanos) {
+        return machines.successions()
+                .filter(all -> !all.wasRenewedSince(sinceNanos + RENEWAL_NANOS))
+                .isPresent();
+    }
+
+    // A member that responds holds the restore back. The manual tells the operator to recover from it, or to stop it.
+    private void stopSurvivors() {
+        List<SimulatedMachine> survivors = machines.all().stream()
+                .filter(machine -> !machine.isLost()
+                        && !machine.hasGivenUp()
+                        && machine.member().isPresent())
+                .toList();
+        boolean quorum = machines.history()
+                .filter(history -> 2L
+                                * history.voters().stream()
+                                        .filter(id -> machines.holding(id).isPresent())
+                                        .count()
+                        > history.voters().size())
+                .isPresent();
+        boolean restoring = survivors.stream()
+                .anyMatch(machine -> machine.files().restored
+                        || machine.member().filter(SimulatedMember::isLeader).isPresent());
+        if (machines.successions().isPresent() && !survivors.isEmpty() && !quorum && !restoring) {
+            world.tell("the operator stops the members that have no quorum");
+            world.coverage().count(Item.SURVIVOR_STOPPED);
+            survivors.forEach(SimulatedMachine::destroy);
+        }
+    }
+
+    // A cluster that was only cut off has gone on without its backup, or has uploaded writes that its successor lacks.
+    private Optional<Item> excuseRestore(Successions successions) {
+        return machines.all().stream().anyMatch(machine -> machine.state().contains("not restored automatically"))
+                        && (!successions.isRestorable() || successions.mayLackWrites())
+                ? Optional.of(Item.MANUAL_RESTORE)
+                : Optional.empty();
+    }
+
     private Optional<Item> excuse() {
+        if (machines.successions().isPresent()) {
+            return excuseRestore(machines.successions().get());
+        }
         Optional<SimulatedHistory> history = machines.history().filter(SimulatedHistory::hasServed);
         boolean tokenFailed = machines.hasToken() && machines.discovery().hasForgotten();
         // Another machine has the listed address of a lost one, so no new machine fits the list.

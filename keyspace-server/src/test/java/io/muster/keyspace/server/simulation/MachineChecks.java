@@ -102,7 +102,7 @@ final class MachineChecks {
     void starts(SimulatedMachine machine, Membership membership) {
         reopened.starts(machine, membership);
         Set<Long> list = Set.copyOf(membership.founders());
-        if (!lists.add(list)) {
+        if (machines.successions().filter(all -> all.isSuccessor(list)).isPresent() || !lists.add(list)) {
             return;
         }
         membership.members().forEach(member -> listedUrls.putIfAbsent(member.id(), member.peerUrls()));
@@ -147,12 +147,16 @@ final class MachineChecks {
         }
         machine.member()
                 .filter(member -> member.hasLog() && !member.history().isRemoved(member.id()))
+                .filter(member -> machines.successions()
+                        .filter(all -> all.isSuperseded(member))
+                        .isEmpty())
                 .ifPresent(member -> world.found(
                         machine + " stays out, although it has the data of member " + member.id() + ": " + reason));
     }
 
     private void watch() {
         reopened.poll();
+        machines.successions().ifPresent(Successions::poll);
         for (SimulatedMember member : world.members()) {
             Long before = applied.put(member.id(), member.applied());
             if (!cut && before != null && before > 0 && member.applied() > before) {
@@ -161,7 +165,7 @@ final class MachineChecks {
             }
         }
         List<SimulatedHistory> serving = world.histories().all().stream()
-                .filter(SimulatedHistory::hasServed)
+                .filter(history -> history.hasServed() && !machines.isSuperseded(history))
                 .toList();
         if (serving.size() > 1) {
             excuseSecondCluster(serving);

@@ -3,12 +3,14 @@ package io.muster.keyspace.server.simulation;
 import io.muster.common.cluster.Feature;
 import io.muster.keyspace.server.simulation.Coverage.Item;
 import io.muster.keyspace.server.simulation.Move.Kind;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Performs the moves that strike [Machines], and leaves out those that no cluster could survive.
@@ -19,6 +21,7 @@ final class MachineFaults {
             Kind.START,
             Kind.PAUSE,
             Kind.DESTROY,
+            Kind.LOSE_EMPTY,
             Kind.CRASH_AT_STEP,
             Kind.READDRESS,
             Kind.SWAP_ADDRESSES,
@@ -31,12 +34,13 @@ final class MachineFaults {
             Kind.ROLL,
             Kind.DOCTOR);
     private static final Set<Kind> OF_THE_NETWORK =
-            Set.of(Kind.CUT, Kind.ISOLATE, Kind.CLOSE_PORT, Kind.BLOCK_DIALLING, Kind.REFUSE_TLS);
+            Set.of(Kind.CUT, Kind.ISOLATE, Kind.CLOSE_PORT, Kind.BLOCK_DIALLING, Kind.REFUSE_TLS, Kind.STRAND);
 
     private final World world;
     private final Machines machines;
     private final Map<Long, SimulatedMachine.Image> images = new HashMap<>();
     private boolean networkIsWhole = true;
+    private boolean targetIsCut;
     private long lastNetworkFaultNanos;
 
     MachineFaults(World world, Machines machines) {
@@ -72,6 +76,9 @@ final class MachineFaults {
             case DISCOVERY_BACKUP -> discovery.backUp();
             case DISCOVERY_RESTORE -> discovery.restore();
             case SEIZE_TOKEN -> discovery.seize();
+            case RESTORE_AFTER -> machines.restoreAfter(Duration.ofMillis(move.number(0)));
+            case LOSE_MEMBERS -> loseMembers(move.number(0));
+            case STRAND -> strand(move.number(0));
             default -> {
                 return false;
             }
@@ -92,7 +99,38 @@ final class MachineFaults {
         }
     }
 
+    // Without the setting, or before the first heartbeat, only an operator could bring the cluster back.
+    private void loseMembers(int disksKept) {
+        if (machines.successions().filter(Successions::isRestorable).isEmpty()) {
+            world.coverage().count(Item.SKIPPED_FAULT);
+            return;
+        }
+        world.coverage().count(Item.TOTAL_LOSS);
+        withData().forEach(SimulatedMachine::switchOff);
+        withData().reversed().stream().skip(disksKept).forEach(SimulatedMachine::destroy);
+    }
+
+    private void strand(int places) {
+        Set<Long> inside = withData().stream().map(SimulatedMachine::number).collect(Collectors.toSet());
+        machines.strand(inside, (places & 1) != 0);
+        if ((places & 2) != 0) {
+            world.backups().ifPresent(backups -> inside.forEach(backups.target()::cutOff));
+            targetIsCut = true;
+        }
+    }
+
+    private List<SimulatedMachine> withData() {
+        return machines.all().stream()
+                .filter(machine -> !machine.isLost() && machine.member().isPresent())
+                .toList();
+    }
+
     private void healNetwork() {
+        machines.reconnectDiscovery();
+        if (targetIsCut) {
+            targetIsCut = false;
+            world.backups().ifPresent(backups -> backups.target().heal());
+        }
         networkIsWhole = true;
         machines.checks().networkIsCut(false);
         machines.acceptAllCertificates();
@@ -113,7 +151,7 @@ final class MachineFaults {
             case POWER -> machine.switchOff();
             case START -> machine.switchOn();
             case PAUSE -> machine.pause(TimeUnit.MILLISECONDS.toNanos(move.number(1)));
-            case DESTROY -> machine.destroy();
+            case DESTROY, LOSE_EMPTY -> machine.destroy();
             case CRASH_AT_STEP -> machine.crashAfter(move.number(1));
             case READDRESS -> machine.moveTo(machines.newAddress());
             case SWAP_ADDRESSES ->
@@ -163,6 +201,11 @@ final class MachineFaults {
             // A retirement would be a second loss.
             case DOCTOR -> !machines.hooks().isPending();
             case DESTROY -> keepsQuorumWithout(machine);
+            case LOSE_EMPTY ->
+                machine.member().isEmpty()
+                        && machines.successions()
+                                .filter(Successions::isRestorable)
+                                .isPresent();
             case READD ->
                 machine.member().filter(SimulatedMember::hasLog).isPresent()
                         && !machine.isScripted()

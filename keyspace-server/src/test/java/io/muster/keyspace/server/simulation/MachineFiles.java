@@ -11,6 +11,8 @@ final class MachineFiles {
     final Set<String> registrations = new TreeSet<>();
     Optional<AgreementState> agreement = Optional.empty();
     boolean removed;
+    boolean superseded;
+    boolean restored;
     boolean proxy;
     List<String> proxiedUrls = List.of();
     long proxiedCluster;
@@ -20,6 +22,8 @@ final class MachineFiles {
         copy.registrations.addAll(registrations);
         copy.agreement = agreement;
         copy.removed = removed;
+        copy.superseded = superseded;
+        copy.restored = restored;
         copy.proxy = proxy;
         copy.proxiedUrls = proxiedUrls;
         copy.proxiedCluster = proxiedCluster;

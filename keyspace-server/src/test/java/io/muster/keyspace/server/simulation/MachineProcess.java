@@ -52,6 +52,7 @@ final class MachineProcess {
     private final SimulatedProcess scheduler;
     private final StartSettings settings;
     private final MachineRequests requests;
+    private final Optional<MachineBackups> backups;
     private final StartLoop loop;
     private final NavigableSet<String> callers = new TreeSet<>();
     private AgreementReply.@Nullable Waiting announced;
@@ -69,6 +70,7 @@ final class MachineProcess {
         this.scheduler = scheduler;
         this.settings = machine.settings();
         this.requests = new MachineRequests(world, machines, machine, scheduler);
+        this.backups = machines.successions().map(all -> new MachineBackups(requests, all));
         EventLoop tasks = scheduler.newLoop("start", this::failed);
         tasks.start();
         this.loop = new StartLoop(
@@ -77,6 +79,10 @@ final class MachineProcess {
 
     SimulatedProcess scheduler() {
         return scheduler;
+    }
+
+    Optional<MachineBackups> backups() {
+        return backups;
     }
 
     int removalStatus() {
@@ -97,6 +103,10 @@ final class MachineProcess {
     }
 
     void start() {
+        if (machine.files().superseded) {
+            machine.exit(StartStep.Refuse.FINAL, "its history is superseded");
+            return;
+        }
         // A member must not start within a task of an event loop.
         var _ = loop.run()
                 .whenComplete((outcome, fault) -> scheduler.after(0, () -> {
@@ -116,6 +126,7 @@ final class MachineProcess {
         switch (outcome) {
             case StartStep.Resume(Membership membership, int status) -> {
                 removalStatus = status;
+                machines.successions().ifPresent(all -> machine.member().ifPresent(own -> all.resumes(machine, own)));
                 serve(membership);
             }
             case StartStep.NewMember member -> {
@@ -131,7 +142,7 @@ final class MachineProcess {
                     start();
                 }
             }
-            case StartStep.Restored _ -> world.found(machine + " restores without a backup");
+            case StartStep.Restored _ -> machine.startAgain();
             case StartStep.Refuse refusal -> machine.exit(refusal.exitCode(), refusal.message());
             case StartStep.Standby _ -> world.found(machine + " stands by as in etcd 0.4");
         }
@@ -139,11 +150,13 @@ final class MachineProcess {
 
     private void serve(Membership membership) {
         withdraw();
+        boolean succeeds = machine.files().restored;
         machine.launch(scheduler, membership).ifPresent(member -> {
             serving = new Serving(member, membership, new JoinDesk(member, scheduler, admission -> machines.checks()
                     .admits(member, admission)));
+            backups.ifPresent(own -> own.watch(member));
             member.report(() -> facts().with(member));
-            var _ = VoterReadiness.attachTo(member, joined);
+            var _ = VoterReadiness.attachTo(member, joined || succeeds);
             if (settings.source() instanceof ClusterSource.Listed(InitialCluster listed, Optional<String> _)) {
                 followList(member, listed);
             } else {

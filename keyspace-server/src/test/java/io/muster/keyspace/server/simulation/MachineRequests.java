@@ -6,6 +6,7 @@ import io.muster.host.loop.SimulatedProcess;
 import io.muster.keyspace.server.start.AgreementReply;
 import io.muster.keyspace.server.start.JoinReply;
 import io.muster.member.cluster.PeerProbe;
+import io.muster.member.token.TokenFailure;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -32,7 +33,10 @@ record MachineRequests(World world, Machines machines, SimulatedMachine sender, 
     <T> CompletableFuture<T> toDiscovery(Supplier<T> request) {
         CompletableFuture<T> response = new CompletableFuture<>();
         world.timeline().after(latency(), () -> {
-            CompletableFuture<T> result = SimulatedDiscovery.Call.LOCAL.send(request);
+            CompletableFuture<T> result = machines.isCutOffFromDiscovery(sender.number())
+                    ? CompletableFuture.failedFuture(
+                            new TokenFailure(TokenFailure.Kind.UNAVAILABLE, "no route to host"))
+                    : SimulatedDiscovery.Call.LOCAL.send(request);
             respond(latency(), () -> {
                 var _ = result.whenComplete((value, fault) -> {
                     var _ = fault == null ? response.complete(value) : response.completeExceptionally(fault);

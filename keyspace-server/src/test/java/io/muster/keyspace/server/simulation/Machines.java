@@ -3,12 +3,14 @@ package io.muster.keyspace.server.simulation;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.simulation.Coverage.Item;
 import io.muster.member.cluster.InitialCluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /// The machines of a world whose members come from the start sequence. All have the same user-data, with
@@ -30,6 +32,8 @@ final class Machines {
     private final List<SimulatedMachine> originals = new ArrayList<>();
     private final List<SimulatedMachine> copies = new ArrayList<>();
     private final Set<Long> refusedByTls = new HashSet<>();
+    private final Set<Long> withoutDiscovery = new HashSet<>();
+    private Optional<Successions> successions = Optional.empty();
     private int addresses;
 
     /// Where the machines find each other.
@@ -86,6 +90,50 @@ final class Machines {
 
     MachineChecks checks() {
         return checks;
+    }
+
+    /// Gives all machines a backup and `--backup-restore-after`, before they boot.
+    void restoreAfter(Duration period) {
+        if (hasToken() && secret && world.backups().isEmpty()) {
+            world.useBackups(new SimulatedBackups(world, period.dividedBy(5), Duration.ZERO, period));
+            successions = Optional.of(new Successions(world, this, period));
+        }
+    }
+
+    /// Present with that setting.
+    Optional<Successions> successions() {
+        return successions;
+    }
+
+    boolean isSuperseded(SimulatedHistory history) {
+        return successions.filter(all -> all.isSuperseded(history)).isPresent();
+    }
+
+    /// Cuts these machines off from all others, including those that boot later, until the network heals.
+    void strand(Set<Long> inside, boolean fromDiscovery) {
+        for (long one : inside) {
+            LongStream.range(1, FIRST_COPY)
+                    .filter(other -> !inside.contains(other))
+                    .forEach(other -> {
+                        world.network().cut(one, other);
+                        world.network().cut(other, one);
+                    });
+        }
+        if (fromDiscovery) {
+            withoutDiscovery.addAll(inside);
+        }
+    }
+
+    boolean isCutOffFromDiscovery(long machine) {
+        return withoutDiscovery.contains(machine);
+    }
+
+    boolean reachesDiscovery(long machine) {
+        return !discovery.isDown() && !isCutOffFromDiscovery(machine);
+    }
+
+    void reconnectDiscovery() {
+        withoutDiscovery.clear();
     }
 
     TerminationHooks hooks() {
@@ -186,9 +234,11 @@ final class Machines {
         refusedByTls.clear();
     }
 
-    /// The history that has committed entries or is about to. Empty until the first election.
+    /// The history that has committed entries or is about to, and is not superseded. Empty until its first election.
     Optional<SimulatedHistory> history() {
-        List<SimulatedHistory> all = world.histories().all();
+        List<SimulatedHistory> all = world.histories().all().stream()
+                .filter(history -> !isSuperseded(history))
+                .toList();
         return all.stream().filter(SimulatedHistory::hasServed).findFirst().or(() -> all.reversed().stream()
                 .filter(history -> history.log().hasEntries())
                 .findFirst());

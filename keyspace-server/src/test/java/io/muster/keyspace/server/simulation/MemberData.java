@@ -4,7 +4,9 @@ import io.muster.common.cluster.Feature;
 import io.muster.consensus.LogProbe;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.store.RestoredIndex;
+import io.muster.keyspace.store.StoreImage;
 import io.muster.member.MemoryV3Disk;
+import io.muster.member.backup.BackupTarget;
 import io.muster.member.replica.StoredState;
 import io.muster.mvcc.backend.MemoryBackend;
 import io.muster.storage.History;
@@ -126,12 +128,34 @@ final class MemberData {
 
     /// Does what `etcdctl snapshot restore` does to an empty data directory.
     void restore(MemberIdentity identity, SavedState file) {
+        restore(identity, file, Optional.empty());
+    }
+
+    /// Does what an automatic restore does to an empty data directory.
+    void succeed(MemberIdentity identity, SavedState file, BackupTarget.Successor successor) {
+        restore(identity, file, Optional.of(successor));
+    }
+
+    private void restore(MemberIdentity identity, SavedState file, Optional<BackupTarget.Successor> successor) {
         restoring = true;
         MemberFiles opened = files.open(identity.raisedTo(file.image().cluster().version()));
         try (Storage storage = Storage.open(opened, disk, SEGMENTS, Retention.DEFAULT)) {
-            StoredState.found(storage, RestoredIndex.bump(file.image()), file.v3());
+            StoreImage image = RestoredIndex.bump(file.image());
+            if (successor.isPresent()) {
+                StoredState.succeed(
+                        storage,
+                        image,
+                        file.v3(),
+                        successor.get().history(),
+                        successor.get().targetSize());
+            } else {
+                StoredState.found(storage, image, file.v3());
+            }
+            Origin origin = Origin.of(storage.snapshots().newest().orElseThrow());
             record = new MemberRecord(
-                    world, id, Origin.of(storage.snapshots().newest().orElseThrow()));
+                    world,
+                    id,
+                    successor.isPresent() ? new Origin(origin.index(), origin.state(), List.of(id)) : origin);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -251,7 +251,7 @@ final class MemberRecord {
     private boolean isAuthor(LogRecord.Entry entry, @Nullable LogProbe log) {
         return log == null
                 ? vote.equals(new LogRecord.Vote(entry.term(), id))
-                        && (joined != null || world.founders().size() == 1)
+                        && (joined != null || history().initialMembers().size() == 1)
                 : log.isLeader() || entry.term() == lastLedTerm;
     }
 

@@ -48,6 +48,11 @@ final class ReadinessChecks {
                 .forEach(member -> lastRun.put(member.id(), now));
         boolean probesSpares = now >= sparesDue;
         sparesDue = probesSpares ? now + SPARE_INTERVAL_NANOS : sparesDue;
+        // Machines that follow a superseded cluster say nothing about this one.
+        if (world.members().stream()
+                .anyMatch(member -> member.isRunning() && machines.isSuperseded(member.history()))) {
+            return;
+        }
         for (SimulatedMachine machine : machines.all()) {
             machine.process().ifPresent(process -> {
                 if (process.hasJoined() && !readyMembers.contains(process) && isReady(machine)) {
@@ -102,7 +107,8 @@ final class ReadinessChecks {
 
     private void requireTolerance(SimulatedMachine ready, Set<Long> voters, LongPredicate runs) {
         long running = voters.stream().filter(runs::test).count();
-        if (running - 1 <= voters.size() / 2) {
+        // A smaller cluster tolerates no failure even when it is complete.
+        if (machines.size() >= 3 && running - 1 <= voters.size() / 2) {
             throw new Violation(ready + " is ready, although only " + running + " of the voters " + voters + " run");
         }
     }

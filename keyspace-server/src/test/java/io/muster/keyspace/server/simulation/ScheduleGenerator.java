@@ -16,6 +16,7 @@ final class ScheduleGenerator {
     // One of so many schedules has narrow links as its only fault.
     private static final int NARROW_SEEDS = 23;
     // One of so many schedules has machines that come and go.
+    private static final int TOTAL_LOSS_SEEDS = 101;
     private static final int HEALING_SEEDS = 7;
     // One of so many schedules has a long lag.
     private static final int LAG_SEEDS = 19;
@@ -70,6 +71,8 @@ final class ScheduleGenerator {
             generator.moves.addAll(NarrowLinks.moves(generator.random, founders));
         } else if (Math.floorMod(seed, DRILL_SEEDS) == 0) {
             generator.drill();
+        } else if (Math.floorMod(seed, TOTAL_LOSS_SEEDS) == 0 && founders % 2 == 1) {
+            generator.totalLoss();
         } else if (Math.floorMod(seed, HEALING_SEEDS) == 0 && founders >= 3) {
             generator.heal();
         } else if (Math.floorMod(seed, LAG_SEEDS) == 0 && founders >= 3) {
@@ -88,6 +91,28 @@ final class ScheduleGenerator {
         ScheduleGenerator generator = new ScheduleGenerator(seed, members != 0 ? members : seed % 3 == 0 ? 5 : 3);
         generator.heal();
         return new Schedule(seed, generator.members, generator.moves);
+    }
+
+    /// A schedule whose machines restore their cluster by themselves.
+    ///
+    /// @param members the target size; 0 for one, three or five
+    static Schedule withTotalLoss(long seed, int members) {
+        int size = members != 0 ? members : seed % 7 == 0 ? 5 : seed % 7 == 1 ? 1 : 3;
+        ScheduleGenerator generator = new ScheduleGenerator(seed, size);
+        generator.totalLoss();
+        return new Schedule(seed, size, generator.moves);
+    }
+
+    private void totalLoss() {
+        for (int i = 20 + random.nextInt(60); i > 0; i--) {
+            Move move = operation(500 + random.nextInt(random.nextBoolean() ? 10_000 : 35_000));
+            moves.add(random.nextBoolean() ? move : move.withFirst(Move.LEADER));
+        }
+        if (random.nextInt(4) == 0) {
+            useV3(10_000);
+            moves.removeIf(move -> move.kind() == Kind.WATCH);
+        }
+        moves.addAll(TotalLossMoves.generate(random, members));
     }
 
     /// A schedule whose members back up. Two of three have disasters, and the others have all usual faults.

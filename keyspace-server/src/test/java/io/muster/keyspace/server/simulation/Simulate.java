@@ -11,7 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /// The program behind `./muster simulate`.
 public final class Simulate {
     private static final String USAGE = """
-            usage: ./muster simulate [--seed S] [--minutes M] [--members N] [--only machines|backup]
+            usage: ./muster simulate [--seed S] [--minutes M] [--members N] [--only machines|backup|total-loss]
                    ./muster simulate --scenario FILE
                    ./muster simulate --plant BUG,...|all [--minutes M] [--save DIRECTORY]
 
@@ -19,6 +19,8 @@ public final class Simulate {
               --minutes M      how long to try one schedule after the other (2)
               --members N      founders of the cluster; without it, one to five in turn
               --only machines  only schedules whose machines run the start sequence
+              --only total-loss
+                               only schedules whose machines restore their cluster by themselves
               --only backup    only schedules whose members back up
               --scenario FILE  runs one schedule and tells what happens
               --plant BUG,...  takes guards out of the program and tells how long each bug hides
@@ -72,8 +74,8 @@ public final class Simulate {
         if (members != 0 && (members < 1 || members > 7)) {
             throw new IllegalArgumentException("--members must be from 1 to 7");
         }
-        if (!List.of("", "machines", "backup").contains(only)) {
-            throw new IllegalArgumentException("--only takes the value machines or backup");
+        if (!List.of("", "machines", "backup", "total-loss").contains(only)) {
+            throw new IllegalArgumentException("--only takes the value machines, backup or total-loss");
         }
         if (only.equals("machines") && (members == 1 || members == 2)) {
             throw new IllegalArgumentException("--only machines needs at least 3 members");
@@ -83,6 +85,7 @@ public final class Simulate {
     private Schedule generate(long number) {
         return switch (only) {
             case "machines" -> ScheduleGenerator.withMachines(number, members);
+            case "total-loss" -> ScheduleGenerator.withTotalLoss(number, members);
             case "backup" -> ScheduleGenerator.withBackups(number, members);
             default -> ScheduleGenerator.generate(number, members);
         };

@@ -74,6 +74,14 @@ final class SimulatedDiscovery {
         return TokenState.of(List.copyOf(keys.values()));
     }
 
+    String textOf(TokenKey key) {
+        return get(key).text();
+    }
+
+    boolean isDown() {
+        return down;
+    }
+
     long index() {
         return index;
     }
@@ -297,10 +305,12 @@ final class SimulatedDiscovery {
     }
 
     private void written(TokenValue value) {
-        world.tell("the token's key " + value.key().name() + " becomes "
-                + value.text()
-                        .replaceAll("(?m)^(format|key|replaces|signature)=.*\n?", "")
-                        .replace('\n', ' '));
+        if (!value.key().equals(TokenKey.HEARTBEAT)) {
+            world.tell("the token's key " + value.key().name() + " becomes "
+                    + value.text()
+                            .replaceAll("(?m)^(format|key|replaces|signature)=.*\n?", "")
+                            .replace('\n', ' '));
+        }
         if (seized && !value.key().isRegistration()) {
             world.found("a member overwrites " + value.key().name() + " at the token of another cluster");
         }

@@ -42,11 +42,13 @@ record SimulatedHost(Machines machines, SimulatedMachine machine, MachineProcess
     @Override
     public CompletableFuture<LocalData> readData() {
         machines.checks().beginsRound(machine);
+        machines.successions().ifPresent(all -> all.beginsRound(machine));
         return requests.local(() -> {
             MachineFiles files = machine.files();
             return new LocalData(
                     machine.data()
-                            .map(data -> new LocalData.StoredMember(data.files().identity(), false, false, false)),
+                            .map(data ->
+                                    new LocalData.StoredMember(data.files().identity(), false, files.restored, false)),
                     files.removed,
                     Set.copyOf(files.registrations),
                     files.agreement,
@@ -86,6 +88,12 @@ record SimulatedHost(Machines machines, SimulatedMachine machine, MachineProcess
     @Override
     public CompletableFuture<Void> markRemoved() {
         return change(() -> machine.files().removed = true);
+    }
+
+    @Override
+    public CompletableFuture<Void> markSuperseded() {
+        requests.world().coverage().count(Coverage.Item.SUPERSEDED_START);
+        return change(() -> machine.files().superseded = true);
     }
 
     @Override
@@ -222,7 +230,9 @@ record SimulatedHost(Machines machines, SimulatedMachine machine, MachineProcess
                                 .thenApply(reply -> Map.entry(url, reply)))
                         .toList())
                 .thenApply(
-                        replies -> replies.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+                        replies -> replies.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)))
+                .whenComplete(
+                        (replies, _) -> machines.successions().ifPresent(all -> all.asked(machine, replies.values())));
     }
 
     @Override
@@ -242,13 +252,13 @@ record SimulatedHost(Machines machines, SimulatedMachine machine, MachineProcess
 
     @Override
     public CompletableFuture<HeartbeatReading> readHeartbeat() {
-        throw notConfigured("a heartbeat");
+        return backups().readHeartbeat();
     }
 
     @Override
     public CompletableFuture<HeartbeatWrite> replaceHeartbeat(
             HeartbeatReading.Present expected, ClusterHeartbeat next) {
-        throw notConfigured("a heartbeat");
+        return backups().replaceHeartbeat(expected, next);
     }
 
     @Override
@@ -257,8 +267,8 @@ record SimulatedHost(Machines machines, SimulatedMachine machine, MachineProcess
     }
 
     @Override
-    public Backups backups() {
-        throw notConfigured("a backup target");
+    public MachineBackups backups() {
+        return process.backups().orElseThrow(() -> notConfigured("a backup target"));
     }
 
     @Override

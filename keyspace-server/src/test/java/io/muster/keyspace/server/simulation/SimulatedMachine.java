@@ -174,7 +174,15 @@ final class SimulatedMachine {
                 ClusterRecord.LATEST_VERSION,
                 Optional.of(new StartSettings.Secret(machines.size(), false)).filter(_ -> machines.hasSecret()),
                 "--cluster-secret-file",
-                Optional.empty());
+                machines.successions()
+                        .flatMap(_ -> world.backups())
+                        .map(backups -> new StartSettings.BackupUse(
+                                "s3://simulated",
+                                backups.settings().restoreAfter(),
+                                List.of(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Machines.CLUSTER_TOKEN)));
     }
 
     void switchOn() {
@@ -291,12 +299,18 @@ final class SimulatedMachine {
             machines.checks().starts(this, membership);
             machines.holding(id)
                     .ifPresent(other -> world.found(this + " starts as member " + id + ", whose data is on " + other));
-            member = world.install(this, membership);
-            files = new MachineFiles();
         }
-        SimulatedMember own = member;
+        SimulatedMember own = member == null ? install(membership) : member;
+        files.restored = false;
         own.launch(scheduler, membership);
         return own.isRunning() && !scheduler.isEnded() ? Optional.of(own.member()) : Optional.empty();
+    }
+
+    /// Makes its empty data directory that of a member.
+    SimulatedMember install(Membership membership) {
+        member = world.install(this, membership);
+        files = new MachineFiles();
+        return member;
     }
 
     private Optional<Member> launchCopy(Copy own, Membership membership) {
@@ -332,6 +346,12 @@ final class SimulatedMachine {
         } else {
             startAfter(RESTART_NANOS);
         }
+    }
+
+    /// Ends its start sequence, and begins another at once.
+    void startAgain() {
+        end();
+        startAfter(0);
     }
 
     private void end() {

@@ -133,6 +133,7 @@ final class Simulation {
         return move.millis() == 0
                 && (move.kind() == Move.Kind.VERSION
                         || move.kind() == Move.Kind.PRODUCTION_SIZES
+                        || move.kind() == Move.Kind.RESTORE_AFTER
                         || move.kind() == Move.Kind.TARGET);
     }
 
@@ -220,6 +221,10 @@ final class Simulation {
                     DELETE_TOKEN,
                     REPEAT_TOKEN,
                     SEIZE_TOKEN,
+                    RESTORE_AFTER,
+                    LOSE_MEMBERS,
+                    LOSE_EMPTY,
+                    STRAND,
                     HOOK,
                     ROLL,
                     DOCTOR -> world.tell("left out, because the schedule has no machines: " + move.text());
