@@ -79,6 +79,8 @@ is_backed_up() {
         grep -oP '"lastRevision":\K[0-9]+' | sort -n | tail -1) >= $1))
 }
 
+is_restorable() { grep -qx restorable=true <(field configmap/muster '{.data.heartbeat}'); }
+
 # The data directory on the node.
 data_of() { echo "$(field "pv/$(field "pvc/data-$1" '{.spec.volumeName}')" '{.spec.local.path}')/data"; }
 
@@ -212,9 +214,10 @@ quietly kubectl exec muster-0 -- etcdctl backup undelete --prefix /app/ --revisi
 [ "$(at 1 get --prefix --print-value-only /app/ | xargs)" = "new old" ]
 check 3 "deleted keys, put back from a pod"
 
-# Stopped first, so that no member uploads its last writes.
+await is_restorable
 record=$(field configmap/muster '{.data.cluster}')
 old=$(data_of muster-2)
+# So that no member uploads its last writes.
 pkill -STOP --uid 10000 --exact etcd
 quietly kubectl delete pvc --wait=false data-muster-{0,1,2}
 delete_pods_by --now muster-{0,1,2}
