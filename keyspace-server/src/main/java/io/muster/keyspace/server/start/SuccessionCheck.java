@@ -62,6 +62,8 @@ final class SuccessionCheck {
             in.report(StartStep.Level.WARNING, "another server has restored the backup before this one could serve it");
             return in.change(new StartEffect.SetDataAside());
         }
+        // A later start may be unable to read the record.
+        var _ = in.need(new StartEffect.MarkSuperseded());
         Path dataDir = in.settings().dataDir();
         if (in.settings().join() instanceof StartSettings.Joining.Pod pod) {
             return PodSteps.stayOut(
@@ -69,8 +71,6 @@ final class SuccessionCheck {
                     "this member stays out: a cluster that was restored from the backup has succeeded its own. Its data stays in "
                             + dataDir + ", and may have writes that the backup lacked");
         }
-        // A later start may be unable to read the record.
-        var _ = in.need(new StartEffect.MarkSuperseded());
         return new StartStep.Refuse(StartStep.Refuse.FINAL, ResumedMember.explainSuperseded(dataDir));
     }
 

@@ -139,7 +139,7 @@ class PodStepsTest {
     }
 
     @Test
-    void aPodWithAnOldVolumeWaitsAndChangesNothing() throws StartFailure {
+    void aPodWithAnOldVolumeWaitsAndOnlyMarksThatVolume() throws StartFailure {
         ScriptedStart start = lost();
         var identity = new MemberIdentity(CLUSTER, 1, List.of(start.settings.member(1)));
         var member = new LocalData.StoredMember(identity, false, false, false);
@@ -147,7 +147,7 @@ class PodStepsTest {
         start.history = History.assigned(LOST);
         start.heartbeat = present(LAST.succeededBy(SUCCESSOR, 2, List.of(url("db-1")), List.of()));
         assertWaits(start, "kubectl delete --wait=false pvc/data-db-0 pod/db-0");
-        assertEquals(List.of(), start.effects);
+        assertEquals(Set.of(new StartEffect.MarkSuperseded()), Set.copyOf(start.effects));
     }
 
     private static ScriptedStart lost() throws StartFailure {
