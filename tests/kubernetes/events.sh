@@ -218,7 +218,7 @@ await is_restorable
 record=$(field configmap/muster '{.data.cluster}')
 old=$(data_of muster-2)
 # So that no member uploads its last writes.
-pkill -STOP --uid 10000 --exact etcd
+for pod in muster-{0,1,2}; do kill -STOP "$(pid_of "$pod")"; done
 quietly kubectl delete pvc --wait=false data-muster-{0,1,2}
 delete_pods_by --now muster-{0,1,2}
 mv kept acknowledged
