@@ -13,7 +13,6 @@ record SharedAccess(int bits, int group) {
     private static final int GROUP_WRITE = 0020;
     private static final int OTHERS_WRITE = 0002;
     private static final int STICKY = 01000;
-    private static final int SET_GROUP = 02000;
 
     /// That of a directory. A missing one takes its parent's, unless all users keep private files there.
     static SharedAccess of(Path root) throws IOException {
@@ -28,7 +27,7 @@ record SharedAccess(int bits, int group) {
     }
 
     void applyToFolder(Path folder) throws IOException {
-        grant(folder, SET_GROUP | bits);
+        grant(folder, bits);
     }
 
     /// An object is never changed in place, so reading suffices.
@@ -37,7 +36,8 @@ record SharedAccess(int bits, int group) {
     }
 
     private void grant(Path path, int wanted) throws IOException {
-        int mode = (int) Files.getAttribute(path, "unix:mode") & 07777;
+        // The members' units forbid a chmod with the set-group-ID bit, even if the folder has inherited it.
+        int mode = (int) Files.getAttribute(path, "unix:mode") & 01777;
         if (bits == 0 || (mode & wanted) == wanted) {
             return;
         }

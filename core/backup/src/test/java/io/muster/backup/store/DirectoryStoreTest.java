@@ -21,6 +21,7 @@ class DirectoryStoreTest {
     @TempDir
     private Path directory;
 
+    // No mode may have the set-group-ID bit, which systemd's RestrictSUIDSGID refuses.
     @ParameterizedTest
     @CsvSource({
         "700, '', 700, 600",
@@ -94,7 +95,7 @@ class DirectoryStoreTest {
     }
 
     private static String mode(Path path) throws IOException {
-        return Integer.toOctalString((int) Files.getAttribute(path, "unix:mode") & 0777);
+        return Integer.toOctalString((int) Files.getAttribute(path, "unix:mode") & 07777);
     }
 
     private static void assertFails(String reason, Executable access) {
