@@ -65,9 +65,9 @@ public final class S3Connections implements SdkHttpService {
         var passwords = new BasicCredentialsProvider();
         Stream.of(proxies.plain(), proxies.secure())
                 .filter(Objects::nonNull)
-                .filter(proxy -> proxy.getRawUserInfo() != null)
+                .filter(proxy -> Authority.rawUserInfo(proxy).isPresent())
                 .forEach(proxy -> {
-                    String[] words = proxy.getRawUserInfo().split(":", 2);
+                    String[] words = Authority.rawUserInfo(proxy).orElseThrow().split(":", 2);
                     passwords.setCredentials(
                             new AuthScope(host(proxy)),
                             new UsernamePasswordCredentials(

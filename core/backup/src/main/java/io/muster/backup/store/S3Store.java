@@ -236,6 +236,10 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url, ReadRet
             return Reason.of(failure.getCause() instanceof IOException cause ? cause : failure)
                     .replaceFirst(" \\(SDK Attempt.*", "");
         }
+        if (refusal.statusCode() == 407) {
+            return "HTTP 407, the proxy wants a valid user and password; put them in https_proxy or http_proxy, as in"
+                    + " http://USER:PASSWORD@HOST:PORT";
+        }
         AwsErrorDetails details = refusal.awsErrorDetails();
         return "HTTP " + refusal.statusCode()
                 + Stream.of(details.errorCode(), details.errorMessage())

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Isolated("sets the SDK's system properties")
 class S3FaultsTest {
     private static final int SIZE = 300_000;
+    private static final String BEHIND_PROXY = "http://127.0.0.1:1";
     private static final String ONE_KEY =
             "<ListBucketResult><Contents><Key>p/t/object</Key><Size>1</Size></Contents></ListBucketResult>";
 
@@ -142,8 +143,9 @@ class S3FaultsTest {
         }
     }
 
-    @Test
-    void aProxyGetsItsPassword() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"me:a%40b+c", "me:a@b+c"})
+    void aProxyGetsItsPassword(String user) throws IOException {
         String password = "Basic " + Base64.getEncoder().encodeToString("me:a@b+c".getBytes(StandardCharsets.UTF_8));
         List<String> proxied = new CopyOnWriteArrayList<>();
         serve(exchange -> {
@@ -155,11 +157,12 @@ class S3FaultsTest {
                 respond(exchange, 407, "");
             }
         });
-        var proxies = new ProxyRules(URI.create(address().replace("//", "//me:a%40b+c@")), null, List.of());
-        try (ObjectStore store = S3Store.open(url(address()), proxies, new ReadRetries(Duration.ZERO, _ -> {}))) {
+        try (ObjectStore store = openThroughProxy(user);
+                ObjectStore refused = openThroughProxy("me:wrong")) {
             store.put("t/object", out -> out.write(1));
+            assertFails("the proxy wants a valid user and password", refused::folders);
         }
-        assertEquals(List.of("PUT " + address() + "/bucket/p/t/object"), proxied);
+        assertEquals(List.of("PUT " + BEHIND_PROXY + "/bucket/p/t/object"), proxied);
     }
 
     @Test
@@ -209,6 +212,11 @@ class S3FaultsTest {
 
     private ObjectStore open(Duration patience) throws IOException {
         return S3Store.open(url(address()), ProxyRules.NONE, new ReadRetries(patience, warnings::add));
+    }
+
+    private ObjectStore openThroughProxy(String user) throws IOException {
+        var proxies = new ProxyRules(URI.create(address().replace("//", "//" + user + "@")), null, List.of());
+        return S3Store.open(url(BEHIND_PROXY), proxies, new ReadRetries(Duration.ZERO, _ -> {}));
     }
 
     private String address() {
