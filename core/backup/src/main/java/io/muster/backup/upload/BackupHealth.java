@@ -94,8 +94,8 @@ final class BackupHealth {
                 : "a restore of " + backup + " would not have this cluster's writes, which an operator has dropped"
                         + " in favour of the timeline " + names;
         String remedy = "compare the timelines with etcdctl backup list. To get that state, stop all members and run"
-                + " etcdctl backup restore with its --timeline; to keep this one, run etcdctl backup drop --backup-url "
-                + settings.url() + " --timeline " + names;
+                + " etcdctl backup restore with its --timeline; to keep this one, run etcdctl backup drop"
+                + " with the members' --backup-url and --timeline " + names;
         Optional<Problem> now = rivals.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Problem(true, "backup-conflict", "", problem, remedy));
