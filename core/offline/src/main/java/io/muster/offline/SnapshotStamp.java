@@ -20,7 +20,8 @@ public record SnapshotStamp(Instant time, boolean hasV3) {
         }
     }
 
-    String toText() {
+    /// The content of `BackupFile.STAMP`.
+    public String toText() {
         return time + (hasV3 ? V3 : "") + "\n";
     }
 }

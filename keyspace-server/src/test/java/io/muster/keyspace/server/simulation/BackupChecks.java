@@ -17,13 +17,15 @@ import java.util.function.BooleanSupplier;
 /// Compares what the program does with a backup with what the [WriteLedger] knows of it.
 record BackupChecks(World world, SimulatedBackups backups) {
     private static final Set<String> FAILURES = Set.of("backup-age", "backup-target");
+    private static final int REMEDIES_MAX = 3;
+    private static final int LAGS_TO_REPORT = 4;
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Duration STEP = Duration.ofMillis(250);
 
     /// The default restore must have every write that nobody has dropped, or refuse.
     ///
     /// @return its last write; empty if it refuses
-    Optional<ClientWrite> checkDefault() {
+    Optional<WriteNode> checkDefault() {
         WriteLedger ledger = backups.ledger();
         if (ledger.isUnbroken()) {
             world.coverage().count(Item.UNBROKEN_BACKUP);
@@ -51,6 +53,7 @@ record BackupChecks(World world, SimulatedBackups backups) {
 
     /// For the only running cluster, after the last fault.
     void checkCluster(SimulatedHistory history) {
+        // The first cluster version has no backup.
         if (members(history).stream().anyMatch(member -> member.member().history() == 0)) {
             return;
         }
@@ -58,7 +61,65 @@ record BackupChecks(World world, SimulatedBackups backups) {
         await("the backup does not catch up", history, () -> warnings(history).stream()
                 .noneMatch(problem -> FAILURES.contains(problem.check())));
         checkLag(history);
-        var _ = checkDefault();
+        checkReports(history);
+        followRemedy(history);
+        mustRestore(history);
+        if (backups.ledger().folders() > 1 && backups.settings().retention().isPositive()) {
+            // The other timelines expire now, if they may.
+            pass(backups.settings().retention().multipliedBy(3).dividedBy(2));
+            mustRestore(history);
+        }
+    }
+
+    private void checkReports(SimulatedHistory history) {
+        WriteNode state = backups.tree().last(history);
+        BitSet lacking = state.lacking(backups.ledger().required());
+        if (!lacking.isEmpty()) {
+            world.coverage().count(Item.REPORTED_LACK);
+            await(
+                    "a member does not report that it lacks " + backups.tree().describe(lacking),
+                    history,
+                    () -> conflicts(history).size() == members(history).size());
+        } else if (backups.ledger().isUndisputed(state, world)) {
+            world.coverage().count(Item.NO_LACK);
+            await("a member reports writes that it does not lack", history, () -> conflicts(history).isEmpty());
+        }
+    }
+
+    // The operator drops what the members name, until they are content and a restore agrees.
+    private void followRemedy(SimulatedHistory history) {
+        for (int i = 0; i < REMEDIES_MAX; i++) {
+            if (backups.ledger().folders() > 1) {
+                pass(backups.settings().maxLag().multipliedBy(LAGS_TO_REPORT));
+            }
+            List<Problem> conflicts = conflicts(history);
+            if (conflicts.isEmpty()) {
+                return;
+            }
+            var _ = checkDefault();
+            String remedy = conflicts.getFirst().remedy();
+            try {
+                new BackupOperator(world, backups)
+                        .drop(List.of(remedy.replaceFirst(".* --timeline ", "").split(",", -1)));
+            } catch (IOException e) {
+                throw new Violation("the remedy fails: " + e.getMessage() + "; it was: " + remedy);
+            }
+        }
+        throw new Violation("the remedy does not end the reports: " + conflicts(history));
+    }
+
+    private void mustRestore(SimulatedHistory history) {
+        BitSet writes = backups.tree().effective(backups.tree().last(history).path());
+        writes.and(backups.ledger().everHeld());
+        if (checkDefault().filter(restored -> restored.lacking(writes).isEmpty()).isEmpty()) {
+            throw new Violation("no member reports a problem, but the default restore does not give their writes");
+        }
+    }
+
+    private List<Problem> conflicts(SimulatedHistory history) {
+        return warnings(history).stream()
+                .filter(problem -> problem.check().equals("backup-conflict"))
+                .toList();
     }
 
     private void checkLag(SimulatedHistory history) {

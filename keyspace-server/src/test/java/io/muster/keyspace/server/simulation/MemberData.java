@@ -11,6 +11,8 @@ import io.muster.member.replica.StoredState;
 import io.muster.mvcc.backend.MemoryBackend;
 import io.muster.storage.History;
 import io.muster.storage.LogPosition;
+import io.muster.offline.SnapshotStamp;
+import io.muster.storage.BackupFile;
 import io.muster.storage.LogRecord;
 import io.muster.storage.MemberFiles;
 import io.muster.storage.MemberIdentity;

@@ -17,7 +17,6 @@ import io.muster.member.replica.MemberSettings;
 import io.muster.storage.DamagedData;
 import io.muster.storage.DataSettings;
 import io.muster.storage.MemberIdentity;
-import io.muster.storage.Retention;
 import io.muster.storage.UnusableDataDir;
 import java.time.Duration;
 import java.time.Instant;
@@ -491,7 +490,7 @@ final class SimulatedMember {
     MemberSettings settings(Membership identity, boolean forced) {
         return new MemberSettings(
                 identity,
-                new DataSettings(data.directory(), null, Retention.DEFAULT, 1),
+                new DataSettings(data.directory(), null, world.retention(), 1),
                 world.sizes().raftSettings(maxVersion),
                 PeerPort.of(List.of(), null),
                 forced,

@@ -66,7 +66,7 @@ final class Sites {
             case RESTORE_BACKUP ->
                 operator.restore(move.number(0), Duration.ofMillis(move.number(1)))
                         .ifPresent(setup -> found(setup, Item.OPERATOR_RESTORE));
-            case START_EMPTY -> found(move.number(0) == 1 ? operator.startEmpty() : _ -> {}, Item.EMPTY_START);
+            case START_EMPTY -> found(move.number(0) == 1 ? operator::startEmpty : _ -> {}, Item.EMPTY_START);
             case DROP_TIMELINE -> operator.drop(move.number(0));
             default -> throw new IllegalArgumentException(move.kind() + " does not involve the target");
         }
@@ -81,9 +81,9 @@ final class Sites {
                                 && member.history().keepsQuorum());
     }
 
-    private void found(Consumer<SimulatedMember> setup, Item item) {
+    private void found(Consumer<World> setup, Item item) {
         World site = current.world().newSite(++sites);
-        site.members().forEach(setup);
+        setup.accept(site);
         site.members().forEach(member -> {
             var _ = member.history();
         });

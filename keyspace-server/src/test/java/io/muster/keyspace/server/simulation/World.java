@@ -7,6 +7,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.MemberProbe;
 import io.muster.member.cluster.Membership;
 import io.muster.member.peer.SimulatedNetwork;
+import io.muster.storage.Retention;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -103,6 +104,10 @@ final class World {
 
     Optional<SimulatedBackups> backups() {
         return backups;
+    }
+
+    Retention retention() {
+        return backups.isPresent() ? Retention.DEFAULT.withBackup() : Retention.DEFAULT;
     }
 
     /// Lets all members that start later back up.

@@ -3,6 +3,7 @@ package io.muster.keyspace.server.simulation;
 import io.muster.backup.format.BackupObject;
 import io.muster.keyspace.server.simulation.Coverage.Item;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -17,6 +18,9 @@ final class WriteLedger {
     private final WriteTree tree;
     private final NavigableMap<String, Content> objects = new TreeMap<>();
     private final Set<SimulatedHistory> uploaders = new HashSet<>();
+    private final Map<World, BitSet> choices = new HashMap<>();
+    private final Set<String> folders = new HashSet<>();
+    private final Set<String> droppedFolders = new HashSet<>();
     private final BitSet everHeld = new BitSet();
     private final BitSet dropped = new BitSet();
 
@@ -36,7 +40,8 @@ final class WriteLedger {
     Content contentOf(String name, SimulatedHistory history) {
         BackupObject object =
                 BackupObject.parse(name.substring(name.lastIndexOf('/') + 1), 0).orElse(null);
-        if (object == null) {
+        // A timeline that changes its format gets an object without entries at the highest index.
+        if (object == null || object.index() >= Long.MAX_VALUE - 1) {
             return new Content(history, -1, -1, new BitSet());
         }
         if (object.index() > history.log().last()) {
@@ -57,6 +62,7 @@ final class WriteLedger {
         }
         if (content.last() > 0) {
             world.tell("the target has " + name + " of " + content.history());
+            folders.add(folderOf(name));
             everHeld.or(content.writes());
             if (objects.put(name, content) != null) {
                 mustHoldAll("replacing " + name);
@@ -102,8 +108,38 @@ final class WriteLedger {
         return (BitSet) everHeld.clone();
     }
 
-    void drop(BitSet writes) {
+    /// The operator begins a site without these writes.
+    void choose(World site, BitSet writes) {
         dropped.or(writes);
+        choices.put(site, writes);
+    }
+
+    /// The operator gives up the writes that only this timeline and dropped ones have.
+    void drop(String timeline) {
+        // The branches of a forked folder are not told apart.
+        String folder = timeline.replaceFirst("\\..*", "") + "/";
+        droppedFolders.add(folder);
+        BitSet writes = held(folder);
+        objects.forEach((name, content) -> {
+            if (!droppedFolders.contains(folderOf(name))) {
+                writes.andNot(content.writes());
+            }
+        });
+        dropped.or(writes);
+    }
+
+    /// Whether a state has all that was ever uploaded, except for what its own site began without.
+    boolean isUndisputed(WriteNode state, World site) {
+        BitSet others = everHeld();
+        others.andNot(choices.getOrDefault(site, new BitSet()));
+        BitSet own = state.path();
+        own.and(dropped);
+        return state.lacking(others).isEmpty() && own.isEmpty() && droppedFolders.isEmpty();
+    }
+
+    /// The number of folders that have had data.
+    int folders() {
+        return folders.size();
     }
 
     /// Whether only one history has uploaded, and one folder has a snapshot and all changes after it.

@@ -15,12 +15,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Finds the [ClientWrite] of a position in a log, or of a state, in all worlds of a schedule.
+/// Finds the [WriteNode] of a position in a log, or of a state, in all worlds of a schedule.
 final class WriteTree {
     private final List<World> worlds = new ArrayList<>();
-    private final ClientWrite empty = new ClientWrite();
-    private final Map<SimulatedHistory, NavigableMap<Long, ClientWrite>> logs = new HashMap<>();
-    private final Map<Origin, ClientWrite> origins = new HashMap<>();
+    private final WriteNode empty = new WriteNode();
+    private final Map<SimulatedHistory, NavigableMap<Long, WriteNode>> logs = new HashMap<>();
+    private final Map<Origin, WriteNode> origins = new HashMap<>();
     private final List<Origin> resolving = new ArrayList<>();
     private final List<String> texts = new ArrayList<>();
     private final BitSet effective = new BitSet();
@@ -30,8 +30,8 @@ final class WriteTree {
     }
 
     /// The last write up to a committed entry.
-    ClientWrite at(SimulatedHistory history, long index) {
-        NavigableMap<Long, ClientWrite> known = logs.get(history);
+    WriteNode at(SimulatedHistory history, long index) {
+        NavigableMap<Long, WriteNode> known = logs.get(history);
         if (known == null) {
             known = new TreeMap<>(Map.of(0L, start(history.origin())));
             known.put(history.origin().index(), known.firstEntry().getValue());
@@ -45,12 +45,12 @@ final class WriteTree {
         return Objects.requireNonNull(known.floorEntry(index)).getValue();
     }
 
-    ClientWrite last(SimulatedHistory history) {
+    WriteNode last(SimulatedHistory history) {
         return at(history, history.log().last());
     }
 
     /// The last write of a state. Empty if no log has had that state.
-    Optional<ClientWrite> of(SavedState state) {
+    Optional<WriteNode> of(SavedState state) {
         return find(state.image(), state.v3State());
     }
 
@@ -65,11 +65,11 @@ final class WriteTree {
         return "writes such as " + texts.get(writes.nextSetBit(0));
     }
 
-    private ClientWrite start(Origin origin) {
+    private WriteNode start(Origin origin) {
         if (origin.isEmpty()) {
             return empty;
         }
-        ClientWrite known = origins.get(origin);
+        WriteNode known = origins.get(origin);
         if (known == null) {
             SavedState state = SavedState.of(origin);
             resolving.add(origin);
@@ -81,7 +81,7 @@ final class WriteTree {
         return known;
     }
 
-    private Optional<ClientWrite> find(StoreImage image, MvccState v3) {
+    private Optional<WriteNode> find(StoreImage image, MvccState v3) {
         for (World world : worlds) {
             for (SimulatedHistory history : world.histories().all()) {
                 CommittedLog log = history.log();
@@ -108,7 +108,7 @@ final class WriteTree {
         return one.revision() == other.revision() && one.digest() == other.digest();
     }
 
-    private ClientWrite after(ClientWrite previous, SimulatedHistory history, long index) {
+    private WriteNode after(WriteNode previous, SimulatedHistory history, long index) {
         byte[] entry = history.log().payloadAt(index);
         List<Command> commands =
                 Operation.decode(entry) instanceof Operation.Batch batch ? batch.takeCommands() : List.of();
@@ -133,9 +133,9 @@ final class WriteTree {
                 || log.v3().changesKeysForClient(index);
     }
 
-    private ClientWrite create(ClientWrite previous, String text, boolean hasEffect) {
+    private WriteNode create(WriteNode previous, String text, boolean hasEffect) {
         effective.set(texts.size(), hasEffect);
         texts.add(text);
-        return new ClientWrite(previous, texts.size() - 1);
+        return new WriteNode(previous, texts.size() - 1);
     }
 }

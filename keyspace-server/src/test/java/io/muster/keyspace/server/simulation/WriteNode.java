@@ -8,22 +8,22 @@ import java.util.function.Supplier;
 
 /// A committed entry that may come from a client, and the state after it. The writes of all histories form a tree: a
 /// restored state or a copy of a disk continues at the last write that it has.
-final class ClientWrite {
+final class WriteNode {
     private final BitSet path;
-    private final Map<ByteBuffer, ClientWrite> next = new HashMap<>();
+    private final Map<ByteBuffer, WriteNode> next = new HashMap<>();
 
     /// The state before any write.
-    ClientWrite() {
+    WriteNode() {
         this.path = new BitSet();
     }
 
-    ClientWrite(ClientWrite previous, int number) {
+    WriteNode(WriteNode previous, int number) {
         this.path = previous.path();
         path.set(number);
     }
 
     /// The same for all logs that continue with this entry.
-    ClientWrite followedBy(byte[] entry, Supplier<ClientWrite> created) {
+    WriteNode followedBy(byte[] entry, Supplier<WriteNode> created) {
         return next.computeIfAbsent(ByteBuffer.wrap(entry), _ -> created.get());
     }
 
