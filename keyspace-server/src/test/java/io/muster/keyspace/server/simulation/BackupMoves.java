@@ -45,14 +45,22 @@ final class BackupMoves {
         for (int i = random.nextInt(3); i >= 0; i--) {
             long at = 4_000L + random.nextInt(millis - 4_000);
             long next = at + 1 + random.nextInt(2_000);
-            if (random.nextInt(4) != 0) {
+            if (random.nextInt(3) != 0) {
                 moves.add(Move.of(at, Kind.LOSE_ALL));
-            } else if (random.nextBoolean()) {
-                moves.add(Move.of(next + random.nextInt(6_000), Kind.VISIT, random.nextInt(4)));
+            } else {
+                // Both sites then get writes.
+                for (int visits = random.nextInt(8); visits > 0; visits--) {
+                    moves.add(Move.of(next + random.nextInt(6_000), Kind.VISIT, random.nextInt(4)));
+                }
             }
             if (random.nextInt(4) == 0) {
                 moves.add(Move.of(at, Kind.TARGET_DOWN));
                 moves.add(Move.of(next + random.nextInt(8_000), Kind.TARGET_UP));
+            }
+            if (random.nextInt(5) == 0) {
+                // Two clusters begin at the same entry, and may write into one folder at once.
+                moves.add(Move.of(next, Kind.IMAGE_ALL, IMAGES));
+                moves.add(Move.of(next, Kind.BOOT_IMAGES, IMAGES, 0));
             }
             moves.add(successor(random, members, next));
             if (random.nextInt(4) == 0) {

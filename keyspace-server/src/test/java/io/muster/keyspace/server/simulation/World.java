@@ -43,7 +43,8 @@ final class World {
     private final Coverage coverage;
     private MemberSizes sizes = MemberSizes.TINY;
     private Optional<SimulatedBackups> backups = Optional.empty();
-    private @Nullable String found;
+    // Shared by all sites, because a lost one is no longer checked.
+    private final List<String> found;
 
     /// @param size the number of initial members; 0 if machines find them
     World(long seed, int size, Story story) {
@@ -57,6 +58,7 @@ final class World {
         this.site = site;
         this.timeline = sibling == null ? new Timeline() : sibling.timeline;
         this.v3 = sibling == null ? new V3Clients(this) : sibling.v3;
+        this.found = sibling == null ? new ArrayList<>() : sibling.found;
         this.coverage = sibling == null ? new Coverage() : sibling.coverage;
         this.network = new SimulatedNetwork(timeline, random(0), new FrameObserver());
         this.clients = new Clients(this);
@@ -274,17 +276,15 @@ final class World {
 
     /// Notes what must not be, where it cannot be thrown.
     void found(String what) {
-        if (found == null) {
-            found = what;
-        }
+        found.add(what);
     }
 
     /// Compares what clients have seen.
     ///
     /// @throws Violation when something is wrong
     void check() {
-        if (found != null) {
-            throw new Violation(found);
+        if (!found.isEmpty()) {
+            throw new Violation(found.getFirst());
         }
         clients.check();
         var _ = v3.now();
