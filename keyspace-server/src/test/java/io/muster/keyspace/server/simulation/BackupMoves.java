@@ -61,8 +61,14 @@ final class BackupMoves {
                 // Two clusters begin at the same entry, and may write into one folder at once.
                 moves.add(Move.of(next, Kind.IMAGE_ALL, IMAGES));
                 moves.add(Move.of(next, Kind.BOOT_IMAGES, IMAGES, 0));
+                moves.add(Move.of(next + random.nextInt(200), Kind.BOOT_IMAGES, IMAGES, 0));
+                for (int visits = 0; visits < 6; visits++) {
+                    moves.add(Move.of(next + 500L * visits + 500, Kind.VISIT, random.nextInt(6)));
+                    moves.add(Move.of(next + 500L * visits + 501, Kind.WRITE, Move.LEADER, 0, 8, 0));
+                }
+            } else {
+                moves.add(successor(random, members, next));
             }
-            moves.add(successor(random, members, next));
             if (random.nextInt(4) == 0) {
                 moves.add(Move.of(next + random.nextInt(8_000), Kind.DROP_TIMELINE, 1 + random.nextInt(4)));
             }

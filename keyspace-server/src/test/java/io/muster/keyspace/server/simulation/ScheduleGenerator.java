@@ -22,6 +22,8 @@ final class ScheduleGenerator {
     private static final int LAG_SEEDS = 19;
     // One of so many schedules has a recovery drill on a copy.
     private static final int DRILL_SEEDS = 19;
+    // One of so many schedules has a backup target.
+    private static final int BACKUP_SEEDS = 17;
     private static final int KEYS = 6;
     private static final int[] SIZES = {3, 4, 5, 3, 4, 5, 3, 5, 2, 1};
 
@@ -77,6 +79,8 @@ final class ScheduleGenerator {
             generator.heal();
         } else if (Math.floorMod(seed, LAG_SEEDS) == 0 && founders >= 3) {
             generator.lag();
+        } else if (Math.floorMod(seed, BACKUP_SEEDS) == 0) {
+            return withBackups(seed, founders);
         } else {
             generator.fill();
             generator.expectWrites();

@@ -51,7 +51,7 @@ final class Sites {
             case TARGET_UP -> backups.target().heal();
             case CHECK_BACKUP -> checkBackup();
             case IMAGE_ALL -> {
-                if (intact.contains(current) && hasSoundDisks(world)) {
+                if (hasSoundDisks(world)) {
                     images.put(move.number(0), world.copySite(++sites));
                 }
             }
