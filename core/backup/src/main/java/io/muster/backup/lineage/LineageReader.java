@@ -22,9 +22,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reads the [BackupLineage] of a target. The first time it lists all objects, and later only the new ones. For one
-/// thread.
+/// Reads the [BackupLineage] of a target. Most reads list only the new objects. For one thread.
 public final class LineageReader {
+    // A delayed upload can fork a folder before the part that is listed.
+    static final int READS_PER_FULL_LISTING = 16;
+
     private final ObjectStore store;
     private final Optional<BackupKey> key;
     private final AncestryRecords records;
@@ -32,6 +34,7 @@ public final class LineageReader {
     private final Map<TimelineId, Long> listedThrough = new HashMap<>();
     private final Map<Search, Boolean> searched = new HashMap<>();
     private List<TimelineId> folders = List.of();
+    private int reads;
 
     private record Search(LogPoint point, TimelineId timeline) {}
 
@@ -57,6 +60,9 @@ public final class LineageReader {
             folders = present;
             listedThrough.clear();
             searched.clear();
+        }
+        if (++reads % READS_PER_FULL_LISTING == 0) {
+            listedThrough.clear();
         }
         List<Branch> branches = new ArrayList<>();
         for (TimelineId id : present) {
