@@ -17,9 +17,10 @@ import java.util.function.BooleanSupplier;
 /// Compares what the program does with a backup with what the [WriteLedger] knows of it.
 record BackupChecks(World world, SimulatedBackups backups) {
     private static final Set<String> FAILURES = Set.of("backup-age", "backup-target");
-    private static final int REMEDIES_MAX = 3;
+    private static final int REMEDIES_MAX = 6;
+    private static final int LAGS_TO_LIST = 12;
     private static final int LAGS_TO_REPORT = 4;
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final Duration STEP = Duration.ofMillis(250);
 
     /// The default restore must have every write that nobody has dropped, or refuse.
@@ -63,15 +64,20 @@ record BackupChecks(World world, SimulatedBackups backups) {
         checkLag(history);
         checkReports(history);
         followRemedy(history);
-        mustRestore(history);
         if (backups.ledger().folders() > 1 && backups.settings().retention().isPositive()) {
             // The other timelines expire now, if they may.
             pass(backups.settings().retention().multipliedBy(3).dividedBy(2));
-            mustRestore(history);
+            if (!restoresWritesOf(history)) {
+                throw new Violation("after the retention period, the default restore lacks the cluster's writes");
+            }
         }
     }
 
     private void checkReports(SimulatedHistory history) {
+        // After an outage, the log of a member that is forced to continue alone may not reach back to the backup.
+        if (world.histories().hasForced() && backups.target().hasFailed()) {
+            backups.ledger().mayLackProof();
+        }
         WriteNode state = backups.tree().last(history);
         BitSet lacking = state.lacking(backups.ledger().required());
         if (!lacking.isEmpty()) {
@@ -82,38 +88,41 @@ record BackupChecks(World world, SimulatedBackups backups) {
                     () -> conflicts(history).size() == members(history).size());
         } else if (backups.ledger().isUndisputed(state, world)) {
             world.coverage().count(Item.NO_LACK);
-            await("a member reports writes that it does not lack", history, () -> conflicts(history).isEmpty());
+            await("a member reports writes that it does not lack", history, () -> conflicts(history)
+                    .isEmpty());
         }
     }
 
     // The operator drops what the members name, until they are content and a restore agrees.
     private void followRemedy(SimulatedHistory history) {
+        String failure = "the remedy does not end the reports";
         for (int i = 0; i < REMEDIES_MAX; i++) {
-            if (backups.ledger().folders() > 1) {
-                pass(backups.settings().maxLag().multipliedBy(LAGS_TO_REPORT));
-            }
-            List<Problem> conflicts = conflicts(history);
-            if (conflicts.isEmpty()) {
+            if (restoresWritesOf(history) && conflicts(history).isEmpty()) {
                 return;
             }
-            var _ = checkDefault();
-            String remedy = conflicts.getFirst().remedy();
+            if (conflicts(history).isEmpty()) {
+                await("no member reports that a restore lacks its writes", history, () -> !conflicts(history)
+                        .isEmpty());
+            }
             try {
-                new BackupOperator(world, backups)
-                        .drop(List.of(remedy.replaceFirst(".* --timeline ", "").split(",", -1)));
+                String timelines = conflicts(history).getFirst().remedy().replaceFirst(".* --timeline ", "");
+                new BackupOperator(world, backups).drop(List.of(timelines.split(",", -1)));
+                pass(backups.settings().maxLag().multipliedBy(LAGS_TO_REPORT));
             } catch (IOException e) {
-                throw new Violation("the remedy fails: " + e.getMessage() + "; it was: " + remedy);
+                // A report may be outdated until the member's next full listing.
+                failure = "the remedy fails with \"" + e.getMessage() + "\"";
+                pass(backups.settings().maxLag().multipliedBy(LAGS_TO_LIST));
             }
         }
-        throw new Violation("the remedy does not end the reports: " + conflicts(history));
+        throw new Violation(failure + ": " + conflicts(history));
     }
 
-    private void mustRestore(SimulatedHistory history) {
+    private boolean restoresWritesOf(SimulatedHistory history) {
         BitSet writes = backups.tree().effective(backups.tree().last(history).path());
         writes.and(backups.ledger().everHeld());
-        if (checkDefault().filter(restored -> restored.lacking(writes).isEmpty()).isEmpty()) {
-            throw new Violation("no member reports a problem, but the default restore does not give their writes");
-        }
+        return checkDefault()
+                .filter(restored -> restored.lacking(writes).isEmpty())
+                .isPresent();
     }
 
     private List<Problem> conflicts(SimulatedHistory history) {

@@ -6,19 +6,19 @@ import io.muster.backup.lineage.BackupOrigin;
 import io.muster.backup.lineage.LineageReader;
 import io.muster.backup.lineage.TimelineDrop;
 import io.muster.backup.lineage.TimelineSummary;
-import io.muster.backup.store.ObjectStore;
-import io.muster.keyspace.server.simulation.Coverage.Item;
-import io.muster.storage.BackupFile;
-import java.util.BitSet;
 import io.muster.backup.restore.Catalog;
 import io.muster.backup.restore.Inventory;
 import io.muster.backup.restore.Rebuild;
 import io.muster.backup.restore.RestorePoint;
+import io.muster.backup.store.ObjectStore;
+import io.muster.keyspace.server.simulation.Coverage.Item;
+import io.muster.storage.BackupFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -82,7 +82,8 @@ record BackupOperator(World world, SimulatedBackups backups) {
         try {
             ObjectStore store = backups.target().direct();
             BackupLineage lineage = new LineageReader(store, backups.settings().key()).read();
-            List<TimelineId> all = lineage.timelines().stream().map(TimelineSummary::id).toList();
+            List<TimelineId> all =
+                    lineage.timelines().stream().map(TimelineSummary::id).toList();
             begin(site, lineage.startedEmpty(all), backups.ledger().everHeld());
         } catch (IOException e) {
             throw new Violation("the timelines cannot be read: " + e.getMessage());
@@ -91,9 +92,9 @@ record BackupOperator(World world, SimulatedBackups backups) {
 
     private void begin(World site, BackupOrigin origin, BitSet dropped) {
         for (SimulatedMember member : site.members()) {
- member.data().files().delete(BackupFile.STAMP);
- member.data().files().save(BackupFile.ORIGIN, origin.toText());
-}
+            member.data().files().delete(BackupFile.STAMP);
+            member.data().files().save(BackupFile.ORIGIN, origin.toText());
+        }
         backups.ledger().choose(site, dropped);
     }
 

@@ -9,10 +9,10 @@ import io.muster.member.MemoryV3Disk;
 import io.muster.member.backup.BackupTarget;
 import io.muster.member.replica.StoredState;
 import io.muster.mvcc.backend.MemoryBackend;
-import io.muster.storage.History;
-import io.muster.storage.LogPosition;
 import io.muster.offline.SnapshotStamp;
 import io.muster.storage.BackupFile;
+import io.muster.storage.History;
+import io.muster.storage.LogPosition;
 import io.muster.storage.LogRecord;
 import io.muster.storage.MemberFiles;
 import io.muster.storage.MemberIdentity;
@@ -152,6 +152,7 @@ final class MemberData {
                         successor.get().targetSize());
             } else {
                 StoredState.found(storage, image, file.v3());
+                files.save(BackupFile.STAMP, new SnapshotStamp(image.logTime(), file.v3() != null).toText());
             }
             Origin origin = Origin.of(storage.snapshots().newest().orElseThrow());
             record = new MemberRecord(

@@ -38,8 +38,8 @@ final class PlantedBackupBugs {
                 bug(
                         "forgotten-origin",
                         "A restored cluster does not record the state that it began with.",
-                        Mutation.body("backup.upload.OwnAncestry", "origin", code -> code.getstatic(
-                                        ORIGIN, "NONE", ORIGIN)
-                                .areturn())));
+                        Mutation.body(
+                                "backup.upload.OwnAncestry", "origin", code -> code.getstatic(ORIGIN, "NONE", ORIGIN)
+                                        .areturn())));
     }
 }

@@ -11,6 +11,7 @@ import io.muster.host.loop.SimulatedProcess;
 import io.muster.member.Member;
 import io.muster.member.backup.BackupService;
 import io.muster.member.backup.BackupSettings;
+import io.muster.storage.BackupFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -89,6 +90,9 @@ final class SimulatedBackups {
 
     /// Begins the backup of a running member.
     BackupService.Running start(SimulatedMember member, Member program, InstantSource clock) {
+        if (member.data().files().read(BackupFile.STAMP).isPresent()) {
+            ledger.mayLackProof();
+        }
         SimulatedProcess process = member.process();
         ObjectStore store = target.from(process, member.machine(), name -> ledger.contentOf(name, member.history()));
         return new ContinuousBackup.Service(new Host(process, store))

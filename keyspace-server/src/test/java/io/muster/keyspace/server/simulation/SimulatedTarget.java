@@ -34,6 +34,7 @@ final class SimulatedTarget {
     private final NavigableMap<String, byte[]> objects = new TreeMap<>();
     private final Set<Long> cutOff = new HashSet<>();
     private boolean down;
+    private boolean failed;
     private boolean writeOnce;
     private int latencyMillis = USUAL_MILLIS;
     private int failingPercent;
@@ -73,8 +74,9 @@ final class SimulatedTarget {
         writeOnce = true;
     }
 
-    boolean isWriteOnce() {
-        return writeOnce;
+    /// Whether any request has failed.
+    boolean hasFailed() {
+        return failed;
     }
 
     boolean isReachableFrom(long machine) {
@@ -96,6 +98,7 @@ final class SimulatedTarget {
                 var _ = process.await(
                         new CompletableFuture<>(), Duration.ofNanos(random.nextLong(latencyMillis * 1_000_000L)));
                 if (!isReachableFrom(machine) || random.nextInt(100) < failingPercent) {
+                    failed = true;
                     throw new IOException("the request has timed out");
                 }
             }

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 /// The moves that involve the backup target. Each restore, empty start and boot of images happens at a new *site*: a
 /// world that shares only the time and the target with the others, and has the same checks.
 final class Sites {
+    private final List<Site> all = new ArrayList<>();
     private final List<Site> intact = new ArrayList<>();
     private final Map<Integer, World> images = new HashMap<>();
     private Site current;
@@ -20,6 +21,7 @@ final class Sites {
 
     Sites(World first, Operator operator) {
         this.current = new Site(first, operator);
+        all.add(current);
         intact.add(current);
     }
 
@@ -93,6 +95,7 @@ final class Sites {
     private void enter(World site, Item item, int absent) {
         site.coverage().count(item);
         current = new Site(site, current.operator().at(site));
+        all.add(current);
         intact.add(current);
         List.copyOf(site.members()).stream().skip(absent).forEach(SimulatedMember::start);
     }
@@ -100,8 +103,11 @@ final class Sites {
     private void lose(Site site) {
         if (intact.remove(site)) {
             site.world().coverage().count(Item.TOTAL_LOSS);
-            site.world().members().forEach(SimulatedMember::switchOff);
         }
+        // Other moves may have started the members of a lost site again.
+        site.world().members().stream()
+                .filter(member -> !member.hasLeft() || member.isUp())
+                .forEach(SimulatedMember::switchOff);
     }
 
     void checkBackup() {
@@ -113,7 +119,7 @@ final class Sites {
     /// @return false if that site is lost
     boolean recover() {
         World world = current.world();
-        List.copyOf(intact).stream().filter(site -> !site.equals(current)).forEach(this::lose);
+        all.stream().filter(site -> !site.equals(current)).forEach(this::lose);
         checkBackup();
         if (intact.isEmpty()) {
             return false;

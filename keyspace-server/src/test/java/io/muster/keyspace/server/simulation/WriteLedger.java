@@ -17,12 +17,14 @@ final class WriteLedger {
     private final World world;
     private final WriteTree tree;
     private final NavigableMap<String, Content> objects = new TreeMap<>();
-    private final Set<SimulatedHistory> uploaders = new HashSet<>();
+    private final Map<SimulatedHistory, String> uploaders = new HashMap<>();
     private final Map<World, BitSet> choices = new HashMap<>();
     private final Set<String> folders = new HashSet<>();
     private final Set<String> droppedFolders = new HashSet<>();
     private final BitSet everHeld = new BitSet();
+    private final BitSet announced = new BitSet();
     private final BitSet dropped = new BitSet();
+    private boolean provable = true;
 
     /// What an object has of a log.
     ///
@@ -42,6 +44,8 @@ final class WriteLedger {
                 BackupObject.parse(name.substring(name.lastIndexOf('/') + 1), 0).orElse(null);
         // A timeline that changes its format gets an object without entries at the highest index.
         if (object == null || object.index() >= Long.MAX_VALUE - 1) {
+            // A head tells of writes whose objects may never arrive.
+            announced.or(tree.last(history).path());
             return new Content(history, -1, -1, new BitSet());
         }
         if (object.index() > history.log().last()) {
@@ -57,8 +61,13 @@ final class WriteLedger {
     }
 
     void stored(String name, Content content) {
-        if (content.history() != null) {
-            uploaders.add(content.history());
+        if (content.history() != null
+                && name.matches(".*/(heads|snapshots|changes)/.*|.*/head")
+                && !uploaders
+                        .computeIfAbsent(content.history(), _ -> folderOf(name))
+                        .equals(folderOf(name))) {
+            // Its log may no longer reach back to the end of its first timeline.
+            mayLackProof();
         }
         if (content.last() > 0) {
             world.tell("the target has " + name + " of " + content.history());
@@ -128,13 +137,22 @@ final class WriteLedger {
         dropped.or(writes);
     }
 
-    /// Whether a state has all that was ever uploaded, except for what its own site began without.
+    /// The program may be unable to prove that a cluster has some writes, and must then report them as lacking.
+    void mayLackProof() {
+        provable = false;
+    }
+
+    /// Whether a state provably has all that was ever uploaded, except for what its own site began without.
     boolean isUndisputed(WriteNode state, World site) {
         BitSet others = everHeld();
-        others.andNot(choices.getOrDefault(site, new BitSet()));
+        others.or(announced);
+        // The choice is on the disks, which a later history may have lost.
+        if (site.histories().all().size() == 1) {
+            others.andNot(choices.getOrDefault(site, new BitSet()));
+        }
         BitSet own = state.path();
         own.and(dropped);
-        return state.lacking(others).isEmpty() && own.isEmpty() && droppedFolders.isEmpty();
+        return provable && state.lacking(others).isEmpty() && own.isEmpty() && droppedFolders.isEmpty();
     }
 
     /// The number of folders that have had data.
@@ -142,9 +160,10 @@ final class WriteLedger {
         return folders.size();
     }
 
-    /// Whether only one history has uploaded, and one folder has a snapshot and all changes after it.
+    /// Whether only one history has uploaded, into one folder with a snapshot and all changes after it.
     boolean isUnbroken() {
-        return uploaders.size() == 1
+        return provable
+                && uploaders.size() == 1
                 && objects.entrySet().stream()
                         .filter(each -> each.getValue().first() == 0)
                         .anyMatch(each -> reachesEnd(folderOf(each.getKey()), each.getValue()));
