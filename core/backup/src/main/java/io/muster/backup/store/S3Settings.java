@@ -5,6 +5,7 @@ import io.muster.common.os.Reason;
 import io.muster.common.tls.Pem;
 import io.muster.common.tls.SystemAuthorities;
 import io.muster.common.tls.UnusableTls;
+import io.muster.http.client.Authority;
 import io.muster.http.client.ProxyRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,9 +71,24 @@ record S3Settings(Optional<URI> endpoint, Optional<String> region, boolean pathS
                 // Many servers know neither trailing checksums nor chunks. Uploads have a Content-MD5 instead.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false));
+                .serviceConfiguration(s3 -> {
+                    s3.chunkedEncodingEnabled(false);
+                    // Such a proxy may close the connection to ask, which would break an upload that is under way.
+                    if (proxyAsksForEachRequest(proxies)) {
+                        s3.expectContinueThresholdInBytes(0L);
+                    }
+                });
         endpoint.ifPresent(builder::endpointOverride);
         return builder.build();
+    }
+
+    // With TLS, a proxy asks for its password only when it opens the tunnel.
+    private boolean proxyAsksForEachRequest(ProxyRules proxies) {
+        return endpoint.filter(uri -> !Authority.isSecure(uri))
+                .flatMap(Authority::of)
+                .map(server -> proxies.to(false, server.host(), server.port(false)))
+                .flatMap(Authority::rawUserInfo)
+                .isPresent();
     }
 
     static TrustManager[] trustManagers() throws IOException {

@@ -150,7 +150,8 @@ class S3FaultsTest {
         List<String> proxied = new CopyOnWriteArrayList<>();
         serve(exchange -> {
             if (password.equals(exchange.getRequestHeaders().getFirst("Proxy-Authorization"))) {
-                proxied.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
+                proxied.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
+                        + exchange.getRequestHeaders().getFirst("Expect"));
                 respond(exchange, 200, "");
             } else {
                 exchange.getResponseHeaders().set("Proxy-Authenticate", "Basic realm=\"proxy\"");
@@ -162,7 +163,7 @@ class S3FaultsTest {
             store.put("t/object", out -> out.write(1));
             assertFails("the proxy wants a valid user and password", refused::folders);
         }
-        assertEquals(List.of("PUT " + BEHIND_PROXY + "/bucket/p/t/object"), proxied);
+        assertEquals(List.of("PUT " + BEHIND_PROXY + "/bucket/p/t/object 100-continue"), proxied);
     }
 
     @Test
