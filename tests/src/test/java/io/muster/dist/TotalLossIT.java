@@ -118,7 +118,9 @@ class TotalLossIT extends OnSystemdMachines {
     }
 
     private static String timelines(S3Server s3) {
-        return "set -a; . /etc/default/etcd2; etcdctl backup list --backup-url '" + s3.url("prod")
-                + "' >/tmp/list && grep -oE '[0-9a-f]{16}-[0-9a-f]{16}-[0-9]+' /tmp/list | sort -u";
+        // verify fails unless one timeline is known to have the writes of the other.
+        return "set -a; . /etc/default/etcd2; url='" + s3.url("prod")
+                + "'; etcdctl backup verify --backup-url $url --max-age 1m >/dev/null 2>&1"
+                + " && etcdctl backup list --backup-url $url >/tmp/list && grep -oE '[0-9a-f]{16}-[0-9a-f]{16}-[0-9]+' /tmp/list | sort -u";
     }
 }

@@ -69,10 +69,12 @@ public final class AncestryRecords {
                         new FactLines().add("timeline", timeline).add("time", now))
                 .toText();
         String text = content + signature(content);
-        AppendOnly.put(
-                store,
-                folder(timeline) + FactLines.hash(text).substring(0, NAME_DIGITS),
-                text.getBytes(StandardCharsets.UTF_8));
+        String name = folder(timeline) + FactLines.hash(text).substring(0, NAME_DIGITS);
+        AppendOnly.put(store, name, text.getBytes(StandardCharsets.UTF_8));
+        // The writer goes by what it has proved, and would not notice that a restore cannot find it.
+        if (!names(timeline).contains(name)) {
+            throw new IOException("the target has accepted the object " + name + ", but does not list it");
+        }
     }
 
     public boolean exist(TimelineId timeline) throws IOException {
@@ -87,7 +89,7 @@ public final class AncestryRecords {
 
     private List<String> names(TimelineId timeline) throws IOException {
         List<String> names = new ArrayList<>();
-        store.list(folder(timeline), "/", "g", (name, _) -> {
+        store.list(folder(timeline), "0", "g", (name, _) -> {
             if (name.length() == NAME_DIGITS) {
                 names.add(folder(timeline) + name);
             }

@@ -50,7 +50,8 @@ public interface ObjectStore extends AutoCloseable {
     /// @throws NoSuchFileException if it does not exist
     void get(String name, Reader reader) throws IOException;
 
-    /// Visits the objects in a folder whose names sort between the exclusive bounds, in any order.
+    /// Visits the objects in a folder whose names sort between the exclusive bounds, in any order. Some servers
+    /// list nothing after a bound that has a slash.
     void list(String folder, String after, String before, Visitor visitor) throws IOException;
 
     /// The first names in a folder that sort after a bound, in ascending order.

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.backup.format.TimelineId;
+import io.muster.backup.lineage.Ancestry;
+import io.muster.backup.lineage.AncestryRecords;
 import io.muster.common.etcd.BackupUrl;
 import io.muster.common.os.Reason;
 import io.muster.testing.Prerequisites;
@@ -108,6 +111,16 @@ class ObjectStoreTest {
             store.delete("t/f/1001");
             assertEquals(List.of("1000", "1002"), names(store, "0", "1003"));
             assertEquals(List.of("t"), store.folders());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRecordsOfALineageAreListed(boolean s3) throws IOException {
+        try (ObjectStore store = open(s3, "lineage")) {
+            var timeline = new TimelineId(1, 2, 1);
+            new AncestryRecords(store, Optional.empty()).add(timeline, Ancestry.UNKNOWN, Instant.EPOCH);
+            assertTrue(new AncestryRecords(store, Optional.empty()).exist(timeline));
         }
     }
 
