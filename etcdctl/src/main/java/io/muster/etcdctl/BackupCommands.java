@@ -37,8 +37,6 @@ import java.util.Optional;
 /// `backup list`, `verify`, `restore` and `drop`. They need no running member.
 record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
     private static final ExitCode ONLY_PAST_IS_DAMAGED = new ExitCode(3);
-    // Three heads at the default lag.
-    private static final Duration SIGN_OF_LIFE_TIMEOUT = Duration.ofSeconds(15);
 
     private interface StoreWork {
         void on(ObjectStore store, Optional<BackupKey> key) throws IOException, CommandFailure, InterruptedException;
@@ -121,13 +119,13 @@ record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
         if (late.isEmpty()) {
             return late;
         }
-        String fact = "the cluster of the timeline " + late.get().started().id() + " started without this member";
-        if (late.get().isRunning(catalog, SIGN_OF_LIFE_TIMEOUT)) {
-            warn(fact
-                    + ", and is running. This restores the state that it began with; the member gets the rest from it");
+        warn("the cluster of the timeline " + late.get().started().id() + " started without this member; waiting up to "
+                + late.get().silenceLimit().toSeconds() + " s to see whether it runs");
+        if (late.get().isRunning(catalog)) {
+            warn("it is running. This restores the state that it began with; the member gets the rest from it");
             return late;
         }
-        warn(fact + ", and seems to be lost. If you keep its other members, restore this one with "
+        warn("it seems to be lost. If you keep its other members, restore this one with "
                 + late.get().options());
         return Optional.empty();
     }

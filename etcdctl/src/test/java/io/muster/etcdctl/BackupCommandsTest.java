@@ -154,6 +154,15 @@ class BackupCommandsTest {
                 Server _ = starting.get()) {
             Eventually.await("a write", () -> second.run("put new 1").exitCode() == 0);
             awaitBackup();
+            Eventually.await("the record of the late member", () -> {
+                for (Path object : objects("")) {
+                    if (object.toString().contains("/lineage/")
+                            && Files.readString(object).contains("max-lag=1000\n")) {
+                        return true;
+                    }
+                }
+                return false;
+            });
             assertEquals(began, restoreOneOf(peers, 2));
             try (Server last = startOneOf(peers, 2)) {
                 Eventually.await("the write", () -> last.run("get new").out().equals("new\n1\n"));

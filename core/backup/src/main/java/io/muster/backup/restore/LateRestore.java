@@ -18,6 +18,7 @@ import java.util.Optional;
 /// @param started the timeline of that cluster
 public record LateRestore(TimelineSummary started, BackupOrigin.Source source) {
     private static final Duration POLL = Duration.ofMillis(250);
+    private static final Duration MIN_SILENCE = Duration.ofSeconds(15);
 
     /// Finds a restored cluster that, as far as its records go, still waits for this member.
     public static Optional<LateRestore> find(BackupLineage lineage, long cluster, long member) {
@@ -35,11 +36,18 @@ public record LateRestore(TimelineSummary started, BackupOrigin.Source source) {
                         .map(source -> new LateRestore(started, source)));
     }
 
-    /// Whether the cluster writes a head within a time. If it was lost in turn, all members need its newest state.
-    public boolean isRunning(Catalog catalog, Duration limit) throws IOException, InterruptedException {
+    /// The time in which a running cluster writes at least three heads.
+    public Duration silenceLimit() {
+        Duration threeHeads =
+                started.ancestry().arrivals().maxLag().multipliedBy(3).dividedBy(2);
+        return threeHeads.compareTo(MIN_SILENCE) < 0 ? MIN_SILENCE : threeHeads;
+    }
+
+    /// Whether the cluster writes a head within that time. If it was lost in turn, all members need its newest state.
+    public boolean isRunning(Catalog catalog) throws IOException, InterruptedException {
         Timeline any = catalog.timelines().getFirst().timeline();
         Timeline timeline = new Timeline(any.store(), started.id(), any.key());
-        for (long left = limit.dividedBy(POLL); left > 0; left--) {
+        for (long left = silenceLimit().dividedBy(POLL); left > 0; left--) {
             if (timeline.soundHead()
                     .map(Head::time)
                     .filter(time -> !time.equals(started.time()))

@@ -14,6 +14,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.offline.SnapshotStamp;
 import io.muster.storage.BackupFile;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -122,11 +123,15 @@ final class OwnAncestry {
                 .collect(Collectors.partitioningBy(
                         member -> !member.clientUrls().isEmpty(),
                         Collectors.mapping(MemberInfo::id, Collectors.toSet())));
+        Set<Long> awaited = origin.source().isPresent() ? hasStarted.getOrDefault(false, Set.of()) : Set.of();
         return new Arrivals(
-                origin.source().isPresent() ? hasStarted.getOrDefault(false, Set.of()) : Set.of(),
+                awaited,
                 hasStarted.getOrDefault(true, Set.of()).stream()
                         .filter(recorded::awaits)
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                // As it is stored, or each comparison would add a record.
+                Duration.ofMillis(
+                        awaited.isEmpty() ? 0 : source.settings().maxLag().toMillis()));
     }
 
     private Timeline open(TimelineSummary timeline) {

@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.backup.format.LogPoint;
 import io.muster.backup.format.TimelineId;
 import io.muster.backup.lineage.BackupLineage.Verdict;
+import io.muster.backup.restore.LateRestore;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class BackupLineageTest {
@@ -151,6 +154,23 @@ class BackupLineageTest {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> BackupOrigin.parse(origin.toText().replace(" 105", " 905")));
+    }
+
+    @Test
+    void aLateRestoreWaitsForThreeHeadsAtTheRecordedLag() {
+        put(FIRST, 100, Ancestry.UNKNOWN);
+        Ancestry records = restored(FIRST, 105);
+        for (int[] lagAndLimit : new int[][] {{1, 15}, {120, 180}, {10, 180}}) {
+            var arrivals = new Arrivals(Set.of(7L), Set.of(), Duration.ofSeconds(lagAndLimit[0]));
+            String text = new Ancestry(Optional.empty(), Extents.NONE, BackupOrigin.NONE, arrivals, 0)
+                    .addTo(new FactLines())
+                    .toText();
+            records = records.plus(Ancestry.from(FactLines.parse(text)));
+            put(RESTORED, 1, records);
+            assertEquals(
+                    Duration.ofSeconds(lagAndLimit[1]),
+                    LateRestore.find(lineage, 1, 7).orElseThrow().silenceLimit());
+        }
     }
 
     // Each is the newest by its clock, and ends five entries after its last write.
