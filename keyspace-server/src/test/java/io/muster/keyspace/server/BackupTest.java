@@ -149,6 +149,9 @@ class BackupTest {
         try (Stream<Path> found = Files.walk(backup)) {
             found.filter(Files::isRegularFile)
                     .filter(file -> file.toFile().length() > 0)
+                    // Earlier releases reject checksums that list it. If it is damaged, a continuous backup
+                    // only proves less.
+                    .filter(file -> !file.endsWith("backup-stamp"))
                     .forEach(files::add);
         }
         assertEquals(4, files.size(), files + " are identity, checksums, a snapshot and a log");
