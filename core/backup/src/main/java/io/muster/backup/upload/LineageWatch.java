@@ -1,6 +1,8 @@
 package io.muster.backup.upload;
 
 import io.muster.backup.format.Head;
+import io.muster.backup.format.HeadFolder;
+import io.muster.backup.format.HeadFolder.Latest;
 import io.muster.backup.format.LogPoint;
 import io.muster.backup.format.TimelineId;
 import io.muster.backup.lineage.Ancestry;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +31,7 @@ final class LineageWatch {
     private static final int NOTED_FAILURES = 2;
 
     private final BackupSource source;
+    private final ObjectStore store;
     private final BackupHealth health;
     private final LineageReader reader;
     private final OwnLog log;
@@ -47,6 +51,7 @@ final class LineageWatch {
 
     LineageWatch(BackupSource source, ObjectStore store, BackupHealth health) {
         this.source = source;
+        this.store = store;
         this.health = health;
         this.reader = new LineageReader(store, source.settings().key());
         this.log = new OwnLog(source);
@@ -159,10 +164,24 @@ final class LineageWatch {
         TimelineSummary own = proved.plus(stored.with(proved).flattened(proved));
         report(stored.with(own), own, seat.writes);
         if (!own.ancestry().equals(before.get().ancestry())) {
+            if (!hasOnlyOwnHeads(own.id())) {
+                recorded = false;
+                return;
+            }
             reader.records()
                     .add(own.id(), own.ancestry().withoutDrop(), source.clock().instant());
         }
         recorded = failures == 0;
+    }
+
+    // Two clusters may begin in one folder at once. Only the one that did not see the other's head uploads data, so no
+    // fork shows, and a record of the other one would be taken for a fact about that data.
+    private boolean hasOnlyOwnHeads(TimelineId timeline) throws IOException {
+        Latest latest = new HeadFolder(store, timeline).latest();
+        return latest.head().isPresent()
+                && Stream.concat(latest.head().map(Head::point).stream(), latest.recent().stream())
+                        .map(log::relationTo)
+                        .allMatch(relation -> relation == Relation.CONTAINED || relation == Relation.PRUNED);
     }
 
     // The cluster cannot begin a timeline, for example because the target refuses writes.

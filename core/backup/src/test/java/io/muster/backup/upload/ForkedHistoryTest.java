@@ -1,13 +1,17 @@
 package io.muster.backup.upload;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.backup.format.Head;
 import io.muster.backup.format.LogPoint;
+import io.muster.backup.format.Timeline;
 import io.muster.backup.format.TimelineId;
+import io.muster.backup.lineage.AncestryRecords;
 import io.muster.backup.restore.Inventory;
 import io.muster.backup.restore.Rebuild;
 import io.muster.backup.restore.RestorePoint;
@@ -25,7 +29,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -130,6 +136,28 @@ class ForkedHistoryTest {
             cluster.write(1);
             assertRestores(cluster, awaitTimelineOf(cluster));
         }
+    }
+
+    @Test
+    void aClusterRecordsNothingInAFolderThatAnotherHasBegunFirst() throws Exception {
+        original.write(5);
+        original.startBackup(1);
+        awaitTimelineOf(original);
+        original.stopBackup(1);
+        Head foreign = inventory(first).head().orElseThrow();
+        Timeline contested = new Timeline(inventory(first).timeline().store(), first.next(), Optional.empty());
+        AtomicBoolean begun = new AtomicBoolean();
+        rules.beforePut = name -> {
+            if (name.startsWith(contested.id().folder() + "/") && !begun.getAndSet(true)) {
+                assertDoesNotThrow(() -> contested.begin(foreign));
+            }
+        };
+        copy.host = rules;
+        copy.write(9);
+        copy.startBackup(1);
+
+        assertEquals(contested.id().next(), awaitTimelineOf(copy));
+        assertFalse(new AncestryRecords(contested.store(), Optional.empty()).exist(contested.id()));
     }
 
     @Test
