@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +81,28 @@ class WaitingBootstrapTest {
         }
     }
 
+    @Test
+    void aSpareAtTheLostClustersTokenNamesTheCommandAndBecomesTheMember() throws Exception {
+        OldData.unpack(OldData.BACKUP_1, root.resolve("backup"));
+        try (Start service = new Start("--data-dir=" + root.resolve("service"), "--backup-url=", "--backup-max-lag=")) {
+            service.ok("put /up 1");
+            service.set("/5f3a9c1e/_config/size", "1");
+            service.set("/5f3a9c1e/1", "lost=http://127.0.0.1:" + Ports.free());
+            try (Start spare = new Start("--discovery=" + service.clients + "/v2/keys/5f3a9c1e", "--join=auto")) {
+                RunningServer proxy = spare.server.get(1, TimeUnit.MINUTES);
+                String condition = Eventually.await(
+                        "the advice",
+                        Duration.ofMinutes(1),
+                        () -> proxy.condition().toString(),
+                        text -> text.contains("etcdctl backup restore"));
+
+                spare.ok(condition.replaceFirst(".*: etcdctl (.* etcd-cluster).*", "$1"));
+
+                assertEquals("/c\n3\n", spare.ok("get /c"));
+            }
+        }
+    }
+
     private static String setting(String reason) {
         return reason.replaceFirst(".*(--backup-start-empty=\\S+).*", "$1");
     }
@@ -128,6 +151,12 @@ class WaitingBootstrapTest {
 
         CommandLine run(String line) {
             return CommandLine.run(LiveMember.env(clients), "", List.of(line.split(" ", -1)));
+        }
+
+        void set(String key, String value) {
+            Map<String, String> v2 = new HashMap<>(LiveMember.env(clients));
+            v2.put("ETCDCTL_API", "2");
+            assertEquals(0, CommandLine.run(v2, "", List.of("set", key, value)).exitCode());
         }
 
         String ok(String line) {

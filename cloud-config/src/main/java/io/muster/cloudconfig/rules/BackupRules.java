@@ -26,9 +26,7 @@ record BackupRules(DeclaredMember member, Report.Builder report) {
         String join = member.lacks("join") ? "auto" : known("join").orElse("kubernetes");
         return new BackupFlags.Others(
                 !member.lacks(SecretOption.FILE_KEY),
-                member.mayBeProxy()
-                        || join.equals("kubernetes")
-                        || (join.equals("auto") && !member.lacks("discovery", "discovery_token")),
+                member.mayBeProxy() || join.equals("kubernetes") || !member.lacks("discovery", "discovery_token"),
                 member.lacks("backup_max_lag") ? "" : known("backup_max_lag").orElse("1s"),
                 known("backup_start_empty").orElse(""));
     }

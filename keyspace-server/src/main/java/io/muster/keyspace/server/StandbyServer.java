@@ -130,7 +130,9 @@ public final class StandbyServer implements RunningServer {
             try (start) {
                 outcome = StartProgress.observe(this::reportWait, start::await);
             }
-            if (outcome instanceof StartStep.Restored) {
+            proxy.waitsFor("");
+            // A proxy finds a member's data only after an operator has restored it.
+            if (outcome instanceof StartStep.Restored || outcome instanceof StartStep.Resume) {
                 becomeSuccessor(proxy).awaitStop();
                 close();
                 return;
@@ -154,10 +156,7 @@ public final class StandbyServer implements RunningServer {
 
     // Such a proxy may wait to restore its cluster, which its own checks cannot tell.
     private synchronized void reportWait(String reason) {
-        if (current instanceof ProxyServer proxy
-                && config.backup()
-                        .filter(backup -> backup.restoreAfter().isPositive())
-                        .isPresent()) {
+        if (current instanceof ProxyServer proxy && config.backup().isPresent()) {
             proxy.waitsFor(MetricsUrls.withoutCredentials(reason, config.source()));
         }
     }

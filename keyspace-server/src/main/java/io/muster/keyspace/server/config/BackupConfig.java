@@ -69,14 +69,15 @@ public record BackupConfig(
                 minFreeBytes));
     }
 
-    // A proxy may share the members' settings, and restores nothing.
+    // A proxy may share the members' settings, and restores nothing. So may a server that joins at client URLs, as
+    // node-agent join makes it.
     private static BackupFlags.Others others(FlagValues values) {
         String join = values.join();
         return new BackupFlags.Others(
                 values.isGiven(SecretConfig.FILE),
                 !values.text("proxy").equals("off")
                         || join.equals("kubernetes")
-                        || (join.equals("auto") && (values.isGiven("discovery") || values.isGiven(TokenFlags.TOKEN))),
+                        || (!join.isEmpty() && (values.isGiven("discovery") || values.isGiven(TokenFlags.TOKEN))),
                 values.text(BackupFlags.MAX_LAG),
                 values.text(BackupFlags.START_EMPTY));
     }

@@ -88,7 +88,10 @@ final class AgreementSteps {
                 return Optional.empty();
             }
         }
-        return Optional.of(waitFor(in, takeover.cause(), describe(in, list, obstacles, takeover)));
+        // Without a publication, a lost cluster looks like one that has not formed yet.
+        boolean mayBeLost = self.isEmpty() && !contested && view.registered().isEmpty() && !view.isRefusedByTls();
+        String advice = mayBeLost ? BackupGate.adviceIfLost(in, List.of()) : "";
+        return Optional.of(waitFor(in, takeover.cause(), describe(in, list, obstacles, takeover) + advice));
     }
 
     /// Like [#next], once the cluster has formed.
@@ -133,8 +136,9 @@ final class AgreementSteps {
                 && initial.members().stream().noneMatch(settings::sharesUrlWith)) {
             return Optional.of(ProxySteps.fallBack(in, new KnownCluster(Optional.of(initial), 0, List.of()), true));
         }
-        return Optional.of(
-                waitFor(in, cause, "waiting to join: the cluster has formed, but no member with a leader responds"));
+        String advice = running.isEmpty() ? BackupGate.adviceIfLost(in, List.of()) : "";
+        return Optional.of(waitFor(
+                in, cause, "waiting to join: the cluster has formed, but no member with a leader responds" + advice));
     }
 
     /// Whether the cluster has formed without this registered server, which cannot prove that it has never

@@ -52,7 +52,7 @@ final class AutoJoinSteps {
             StartInput in, KnownCluster known, boolean listed, Sighting seen) {
         StartSettings settings = in.settings();
         if (hasApplied(in)) {
-            return Optional.of(awaitMembers(seen));
+            return Optional.of(awaitMembers(in, seen));
         }
         if (listed && settings.hasToken() && known.initialMembers().stream().noneMatch(settings::sharesUrlWith)) {
             return Optional.of(AdmissionSteps.refusal(settings.name()
@@ -79,11 +79,15 @@ final class AutoJoinSteps {
     }
 
     /// The wait for a cluster that is known to exist.
-    static StartStep awaitMembers(Sighting seen) {
+    static StartStep awaitMembers(StartInput in, Sighting seen) {
         return new StartStep.Wait(
                 WaitCause.Kind.MEMBERS_UNAVAILABLE.cause(),
-                "waiting to join: no member responds " + seen.describe(),
+                "waiting to join: " + silence(in, seen),
                 Duration.ofSeconds(2));
+    }
+
+    static String silence(StartInput in, Sighting seen) {
+        return "no member responds " + seen.describe() + BackupGate.adviceIfLost(in, seen.probes());
     }
 
     /// @param expected whether the cluster knows this server's name or peer URL, or once did

@@ -18,6 +18,24 @@ record BackupAdvice(StartInput in, StartSettings.BackupUse backup, TargetState.C
         return "not starting an empty cluster: " + advice.finding() + ". " + advice.remedy();
     }
 
+    /// The same for a server whose token has a cluster already, of which no member responds.
+    static String atUsedToken(StartInput in, TargetState.Content content) {
+        var advice = new BackupAdvice(in, in.settings().backup().orElseThrow(), content);
+        return advice.finding() + ". " + forMachines(in, content.timelines());
+    }
+
+    /// The choices at a token whose cluster may be lost. It ends with the restore command.
+    ///
+    /// @param timelines those that an empty cluster would have to drop, if they are known
+    static String forMachines(StartInput in, List<String> timelines) {
+        return "If the cluster has members left, start them. To start empty, give all machines a new token and an empty"
+                + " data directory"
+                + (timelines.isEmpty() ? "" : ", and set --backup-start-empty=" + String.join(",", timelines))
+                + ". To restore, see etcdctl backup list, run this as the server's user on one machine only, restart"
+                + " its server, and then start the others with --join="
+                + in.settings().clientUrls().getFirst() + ": " + restoreAlone(in);
+    }
+
     /// How to restore a cluster of pods by hand. It ends with the command.
     static String inPod(StartInput in, PodSettings pod) {
         return "To restore, run this for one pod only: " + pod.kubectl() + " exec "
@@ -26,7 +44,7 @@ record BackupAdvice(StartInput in, StartSettings.BackupUse backup, TargetState.C
     }
 
     /// The command that restores this server as the only member.
-    static String restoreAlone(StartInput in) {
+    private static String restoreAlone(StartInput in) {
         return command(in.settings(), new InitialCluster(List.of(in.settings().member(0))));
     }
 
@@ -59,8 +77,7 @@ record BackupAdvice(StartInput in, StartSettings.BackupUse backup, TargetState.C
         if (settings.hasToken()) {
             // The others are not known before they register.
             return startEmpty + run + " on one machine only, and then start the others with --join="
-                    + settings.clientUrls().getFirst() + ": "
-                    + command(settings, new InitialCluster(List.of(settings.member(0))));
+                    + settings.clientUrls().getFirst() + ": " + restoreAlone(in);
         }
         InitialCluster initial = ListSteps.initial(in);
         return startEmpty + run + (initial.members().size() == 1 ? "" : " (each member prints its own command)") + ": "

@@ -1,8 +1,10 @@
 package io.muster.keyspace.server.start;
 
 import io.muster.common.etcd.BackupFlags;
+import io.muster.keyspace.server.config.ServerMode;
 import io.muster.member.backup.TargetState;
 import io.muster.member.cluster.Membership;
+import io.muster.member.cluster.PeerProbe;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +49,21 @@ final class BackupGate {
                         ? bootstrap
                         : startEmpty(in, timelines, bootstrap);
         };
+    }
+
+    /// The end of a message about a token's cluster, if nothing shows that it runs and the backup has data.
+    static String adviceIfLost(StartInput in, List<PeerProbe> probes) {
+        StartSettings.BackupUse backup = in.settings().backup().orElse(null);
+        boolean silent = probes.stream()
+                .noneMatch(probe -> probe instanceof PeerProbe.Responding || probe instanceof PeerProbe.RefusedByTls);
+        return backup != null
+                        && in.settings().hasToken()
+                        && in.settings().mode() != ServerMode.PROXY
+                        && silent
+                        && state(in) instanceof TargetState.Read read
+                        && !(read.content() instanceof TargetState.Empty)
+                ? "; " + BackupAdvice.atUsedToken(in, read.content())
+                : "";
     }
 
     private static Verdict verdict(StartInput in) {

@@ -75,7 +75,8 @@ final class ProxySteps {
             return chosen.get();
         }
         if (seen.responses().isEmpty()) {
-            return new StartStep.Wait(WaitCause.Kind.NO_PLACE.cause(), "", PAUSE_WITHOUT_MEMBERS);
+            String reason = settings.backup().isPresent() ? AutoJoinSteps.silence(in, seen) : "";
+            return new StartStep.Wait(WaitCause.Kind.NO_PLACE.cause(), reason, PAUSE_WITHOUT_MEMBERS);
         }
         if (!settings.joinsAutomatically()) {
             return new StartStep.Proxy(List.of(), false);

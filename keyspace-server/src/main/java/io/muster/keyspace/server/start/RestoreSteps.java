@@ -97,8 +97,8 @@ record RestoreSteps(StartInput in, HeartbeatReading.Present register, int size, 
                                         size.orElse(present.heartbeat().targetSize()),
                                         replies)
                                 .watch(findable);
-                    case HeartbeatReading.Absent _ -> byHand(in, "the cluster has left no heartbeat");
-                    case HeartbeatReading.Unverified unverified -> byHand(in, unverified.reason());
+                    case HeartbeatReading.Absent _ -> byHand(in, replies, "the cluster has left no heartbeat");
+                    case HeartbeatReading.Unverified unverified -> byHand(in, replies, unverified.reason());
                     case HeartbeatReading.Unreadable(String reason) ->
                         unreadable(in, "the cluster's heartbeat", reason);
                 });
@@ -136,7 +136,7 @@ record RestoreSteps(StartInput in, HeartbeatReading.Present register, int size, 
         ClusterHeartbeat heartbeat = register.heartbeat();
         var source = new RestoreSource(heartbeat, target);
         if (source.objection().isPresent()) {
-            return byHand(in, source.objection().get());
+            return byHand(in, replies, source.objection().get());
         }
         WaitCause cause = WaitCause.Kind.CLUSTER_SILENT.about(
                 heartbeat.nonce() ^ target.heartbeat().hashCode());
@@ -259,15 +259,22 @@ record RestoreSteps(StartInput in, HeartbeatReading.Present register, int size, 
         }
     }
 
-    private static StartStep byHand(StartInput in, String reason) {
+    private static StartStep byHand(StartInput in, Map<String, AgreementReply> replies, String reason) {
         standDown(in);
+        // A server with a wrong secret must not be told to restore beside a healthy cluster.
+        List<String> refusals = probes(replies).stream()
+                .filter(PeerProbe.RefusedByTls.class::isInstance)
+                .map(PeerProbe::describe)
+                .toList();
+        String remedy = in.settings().join() instanceof StartSettings.Joining.Pod pod
+                ? "Wait for the pods that have a volume left. " + BackupAdvice.inPod(in, pod.pod())
+                : BackupAdvice.forMachines(in, List.of());
         return new StartStep.Wait(
                 WaitCause.Kind.RESTORE_BLOCKED.cause(),
-                SILENT + ", and the backup is not restored automatically: " + reason
-                        + (in.settings().join() instanceof StartSettings.Joining.Pod pod
-                                ? ". Wait for the pods that have a volume left. " + BackupAdvice.inPod(in, pod.pod())
-                                : ". Start the members or, if they are lost, see etcdctl backup list, and run this on one machine, as the server's user: "
-                                        + BackupAdvice.restoreAlone(in)),
+                refusals.isEmpty()
+                        ? SILENT + ", and the backup is not restored automatically: " + reason + ". " + remedy
+                        : "the cluster may still run: " + refusals + ", and " + reason
+                                + "; give this server a member's cluster secret, or stop what runs there",
                 PAUSE_MAX);
     }
 

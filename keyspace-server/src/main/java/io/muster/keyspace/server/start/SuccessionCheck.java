@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.start;
 
+import io.muster.common.heartbeat.ClusterHeartbeat;
 import io.muster.keyspace.server.succession.HeartbeatReading;
 import io.muster.keyspace.server.succession.HeartbeatWrite;
 import io.muster.member.backup.Supersession;
@@ -32,6 +33,10 @@ final class SuccessionCheck {
                 || (target instanceof TargetState.Read read
                         && read.superseded().stream().map(Supersession::history).anyMatch(id -> id == history))) {
             return Optional.of(superseded(in, member));
+        }
+        if (reading instanceof HeartbeatReading.Present present
+                && present.heartbeat().history() != history) {
+            requireNoHolder(in, member, present.heartbeat());
         }
         if (reading instanceof HeartbeatReading.Present present
                 && present.heartbeat().clusterId() == member.identity().clusterId()) {
@@ -72,6 +77,28 @@ final class SuccessionCheck {
                             + dataDir + ", and may have writes that the backup lacked");
         }
         return new StartStep.Refuse(StartStep.Refuse.FINAL, ResumedMember.explainSuperseded(dataDir));
+    }
+
+    // No record names the history that a recovery or a restore by hand begins, and it needs none of the old members.
+    private static void requireNoHolder(StartInput in, LocalData.StoredMember member, ClusterHeartbeat heartbeat) {
+        if (!member.restored() && member.identity().members().size() > 1) {
+            return;
+        }
+        for (RunningCluster holder : Sighting.at(in, heartbeat.peerUrls().stream(), Set.of(heartbeat.clusterId()))
+                .responses()) {
+            if (holder.history() == heartbeat.history()
+                    && holder.leaderId() != 0
+                    && holder.member(member.identity().memberId()).isEmpty()) {
+                throw new StartInput.Decided(new StartStep.Wait(
+                        WaitCause.Kind.SUCCESSION_UNKNOWN.cause(),
+                        "this member would serve beside cluster " + Long.toHexString(heartbeat.clusterId())
+                                + ", which has the heartbeat and runs at " + heartbeat.peerUrls()
+                                + ". To replace that cluster, stop it. To join it, move "
+                                + in.settings().dataDir()
+                                + " away. To run a copy, start it without the token and the backup",
+                        PAUSE));
+            }
+        }
     }
 
     // The swap orders this start against a claim: either the claim fails, or the next round reads it.

@@ -12,6 +12,7 @@ import io.muster.member.cluster.InitialCluster;
 import io.muster.member.token.TokenHold;
 import io.muster.member.token.TokenRebuild;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /// Reads a token of either discovery protocol, and turns each failure into a wait or a refusal.
@@ -152,7 +153,8 @@ final class TokenReader {
                         WaitCause.Kind.TOKEN_UNKNOWN.cause(),
                         "waiting for the discovery token: " + refusal.problem()
                                 + ". A running cluster recreates its token; start its members, and run etcdctl doctor there."
-                                + " If no cluster was ever formed, correct the token, or give all machines a new one",
+                                + " If no cluster was ever formed, correct the token, or give all machines a new one"
+                                + BackupGate.adviceIfLost(in, List.of()),
                         UNKNOWN_PAUSE);
             case TokenReply.Refused(DiscoveryRefusal refusal) -> DiscoveryFailure.of(in, refusal);
             case TokenReply.Held(Duration remaining) ->

@@ -108,7 +108,7 @@ final class TokenSteps {
         List<PeerProbe> probes = in.probe(in.settings().withoutOwn(roster.peerUrls().stream()));
         Optional<KnownCluster> owner = ownerAmong(roster, Sighting.running(probes, Set.of()));
         if (owner.isEmpty() && AutoJoinSteps.hasApplied(in)) {
-            throw new StartInput.Decided(AutoJoinSteps.awaitMembers(new Sighting(probes, List.of())));
+            throw new StartInput.Decided(AutoJoinSteps.awaitMembers(in, new Sighting(probes, List.of())));
         }
         if (owner.isEmpty()
                 && in.settings().secret().isPresent()
@@ -320,6 +320,13 @@ final class TokenSteps {
     private static StartStep afterBootstrap(StartInput in, KnownCluster known, Optional<StartStep> lostMember) {
         StartSettings settings = in.settings();
         AgreementSteps.leave(in);
+        // A refusal or a plain proxy has no wait that could say this.
+        if (settings.backup().isPresent()) {
+            Sighting seen = Sighting.at(in, known.peerUrls(), known.clusterIds());
+            if (!BackupGate.adviceIfLost(in, seen.probes()).isEmpty()) {
+                in.report(StartStep.Level.WARNING, AutoJoinSteps.silence(in, seen));
+            }
+        }
         if (settings.joinsAutomatically() || AgreementSteps.hasUnstartedPlace(in, known)) {
             Optional<StartStep> join = AutoJoinSteps.next(in, known);
             if (join.isPresent()) {
@@ -333,7 +340,7 @@ final class TokenSteps {
             return ProxySteps.fallBack(in, known, settings.joinsAutomatically());
         }
         if (settings.joinsAutomatically() && known.publishedId() != 0) {
-            return AutoJoinSteps.awaitMembers(Sighting.at(in, known.peerUrls(), known.clusterIds()));
+            return AutoJoinSteps.awaitMembers(in, Sighting.at(in, known.peerUrls(), known.clusterIds()));
         }
         return DiscoveryFailure.of(in, TokenReader.errors(settings).clusterFull());
     }

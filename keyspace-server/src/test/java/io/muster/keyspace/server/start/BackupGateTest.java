@@ -9,11 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.host.process.StartFailure;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.bootstrap.DiscoveryRefusal;
 import io.muster.keyspace.server.bootstrap.RegisteredPeers;
 import io.muster.keyspace.server.bootstrap.TokenReply;
 import io.muster.member.backup.TargetState;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.member.cluster.PeerProbe;
+import io.muster.member.cluster.PublishedCluster;
 import io.muster.member.cluster.RunningCluster;
 import java.time.Instant;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupGateTest {
@@ -159,7 +162,80 @@ class BackupGateTest {
         assertTrue(beside(LOST, after, SECRET, "--discovery=" + TOKEN).settings.joinsAutomatically());
         assertRefused("needs a cluster secret", after, "--discovery=" + TOKEN);
         assertRefused("use a discovery token", after, SECRET, STATIC, "--join=auto");
-        assertRefused("use a discovery token", after, SECRET, "--discovery=" + TOKEN, "--join=https://b.invalid:2379");
+        assertRefused("use a discovery token", after, SECRET, "--join=https://b.invalid:2379");
+    }
+
+    // The advice at a token says so, and node-agent join does it.
+    @Test
+    void aServerWithAnAutomaticRestoreMayJoinAtAUrl() throws Exception {
+        ScriptedStart start = beside(
+                LOST, "--backup-restore-after=1m", SECRET, "--discovery=" + TOKEN, "--join=https://b.invalid:2379");
+
+        StartStep.Wait wait = assertInstanceOf(StartStep.Wait.class, start.runARound());
+
+        assertTrue(wait.reason().contains("b.invalid:2379"), wait.reason());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "x, true, ''",
+        "a, true, --join=auto",
+        "x, true, --join=auto",
+        "x, true, --join=auto --discovery-fallback=exit",
+        "a, true, " + SECRET,
+        "x, true, " + SECRET,
+        "x, true, --join=auto " + SECRET,
+        "a, false, " + SECRET,
+        "x, false, --join=auto " + SECRET
+    })
+    void aServerAtTheTokenOfALostClusterNamesTheBackup(String name, boolean published, String flags) throws Exception {
+        ScriptedStart start = atFullToken(name, published, flags);
+
+        StartStep step = start.runAMinute();
+        if (step instanceof StartStep.Proxy proxy && proxy.standsBy()) {
+            start.becomeProxy();
+            step = start.runAMinute();
+        }
+
+        String said = step instanceof StartStep.Wait wait ? wait.reason() : String.join("\n", start.reports);
+        assertTrue(said.contains("--backup-start-empty=" + LOST) && said.contains("etcdctl backup restore"), said);
+    }
+
+    @Test
+    void aServerAtALostTokenNamesTheBackup() throws Exception {
+        ScriptedStart start = atFullToken("x", false, SECRET);
+        start.token = new TokenReply.Refused(new DiscoveryRefusal(DiscoveryRefusal.Reason.UNKNOWN_TOKEN, "404", ""));
+
+        StartStep.Wait wait = assertInstanceOf(StartStep.Wait.class, start.runARound());
+
+        assertTrue(wait.reason().contains("etcdctl backup restore"), wait.reason());
+    }
+
+    @Test
+    void aSpareOfARunningClusterSuggestsNoRestore() throws Exception {
+        ScriptedStart start = atFullToken("x", true, "");
+        respond(start, InitialCluster.parse(LIST, TOKEN).clusterId(), Set.of("b", "c"));
+
+        assertInstanceOf(StartStep.Proxy.class, start.runARound());
+
+        assertTrue(start.reports.stream().noneMatch(line -> line.contains("backup")), start.reports::toString);
+    }
+
+    private static ScriptedStart atFullToken(String name, boolean published, String flags) throws StartFailure {
+        InitialCluster listed = InitialCluster.parse(LIST, TOKEN);
+        var start = new ScriptedStart(name, ("--backup-url=s3://b/p --discovery=" + TOKEN + " " + flags).split(" "));
+        start.backup = read(state(LOST));
+        start.token = new TokenReply.Listed(new RegisteredPeers(
+                3,
+                listed.members().stream()
+                        .map(member -> new RegisteredPeers.Entry(member.hexId(), InitialCluster.format(member)))
+                        .toList(),
+                1));
+        if (published) {
+            start.publication = new PublicationReply.Read(
+                    Optional.of(new PublishedCluster(listed.clusterId(), 1, "key", listed.members())), List.of());
+        }
+        return start;
     }
 
     private static void assertRefused(String problem, String... flags) {

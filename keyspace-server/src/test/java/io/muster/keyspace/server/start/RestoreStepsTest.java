@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The conditions of an automatic restore, and the start of a member that may have been succeeded.
 class RestoreStepsTest {
@@ -320,6 +321,36 @@ class RestoreStepsTest {
     void theTargetAloneLetsAMemberStart() throws Exception {
         ScriptedStart start = withData(false);
         start.heartbeat = new HeartbeatReading.Unreadable("503");
+
+        assertInstanceOf(StartStep.Resume.class, start.runARound());
+    }
+
+    @Test
+    void aServerWithAWrongSecretIsNotToldToRestore() throws Exception {
+        ScriptedStart start = lost("x");
+        start.heartbeat = new HeartbeatReading.Unverified("not signed", new HeartbeatStore.Content("", ""));
+        start.probes.put(url("c"), new PeerProbe.RefusedByTls(url("c"), new TlsRefusal.UnknownCa(true), "unknown"));
+
+        String reason =
+                assertInstanceOf(StartStep.Wait.class, start.runARound()).reason();
+
+        assertTrue(reason.contains("may still run") && !reason.contains("etcdctl backup restore"), reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRecoveredOrRestoredMemberWaitsWhileTheSuccessorRuns(boolean restored) throws Exception {
+        ScriptedStart start = lost("a");
+        MemberInfo self = INITIAL.named("a").orElseThrow();
+        var identity = new MemberIdentity(CLUSTER, self.id(), restored ? INITIAL.members() : List.of(self));
+        var member = new LocalData.StoredMember(identity, false, restored, false);
+        start.data = new LocalData(Optional.of(member), false, Set.of(), Optional.empty(), false, List.of(), 0);
+        start.history = restored ? History.BLANK : History.assigned(99);
+        start.heartbeat = present(CLAIMED);
+        responds(start, "rival", RIVAL, 1);
+        assertWaits(start, "would serve beside");
+
+        start.probes.clear();
 
         assertInstanceOf(StartStep.Resume.class, start.runARound());
     }

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 /// Drives [StartSequence] for one server whose surroundings a test describes. It has no loop, so a test sees each wait.
 final class ScriptedStart {
     final List<StartEffect<?>> effects = new ArrayList<>();
+    final List<String> reports = new ArrayList<>();
     final Map<String, PeerProbe> probes = new HashMap<>();
     final Map<String, AgreementReply.Waiting> waiting = new HashMap<>();
     LocalData data = new LocalData(Optional.empty(), false, Set.of(), Optional.empty(), false, List.of(), 0);
@@ -104,7 +105,10 @@ final class ScriptedStart {
             StartStep step = StartSequence.next(settings, atStart, seen);
             switch (step) {
                 case StartRequest<?> request -> answer(request);
-                case StartStep.Report report -> seen = seen.after(report);
+                case StartStep.Report report -> {
+                    reports.add(report.line());
+                    seen = seen.after(report);
+                }
                 default -> {
                     return step;
                 }

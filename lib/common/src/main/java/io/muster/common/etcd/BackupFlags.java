@@ -37,7 +37,7 @@ public final class BackupFlags {
 
     /// What the other flags must provide for `--backup-restore-after`.
     ///
-    /// @param heals whether there is a discovery token with `--join auto`, or `--join kubernetes`
+    /// @param heals whether there is a discovery token, or `--join kubernetes`
     /// @param maxLag the value of `--backup-max-lag`; empty for the default
     /// @param startEmpty the value of `--backup-start-empty`
     public record Others(boolean hasSecret, boolean heals, String maxLag, String startEmpty) {}
