@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// How often the faults and checks of schedules with machines or backups have applied, and how often they were
-// excluded.
+/// How often the faults and checks of schedules with machines or backups have applied, and how often
+/// they were excluded.
 final class Coverage {
     enum Item {
         BOOTSTRAP("bootstraps"),
