@@ -43,6 +43,10 @@ public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key
         return new HeadFolder(store, id);
     }
 
+    public ClaimFolder claims() {
+        return new ClaimFolder(store, id);
+    }
+
     /// Reads the newest head.
     ///
     /// @throws DamagedObject also if there is none
@@ -126,7 +130,7 @@ public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key
         return heads().isEmpty() && snapshots().isEmpty() && changesAfter(0).isEmpty();
     }
 
-    /// Writes the first head.
+    /// Writes the first head, whose claim must be the only one in the [ClaimFolder].
     public void begin(Head head) throws IOException {
         if (head.isAppendOnly()) {
             heads().putMarker();
@@ -221,6 +225,7 @@ public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key
         }
         deleteChangesBefore(Long.MAX_VALUE);
         heads().deleteAll();
+        claims().deleteAll();
     }
 
     public String name(BackupObject object) {

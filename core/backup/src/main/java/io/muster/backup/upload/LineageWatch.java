@@ -1,8 +1,6 @@
 package io.muster.backup.upload;
 
 import io.muster.backup.format.Head;
-import io.muster.backup.format.HeadFolder;
-import io.muster.backup.format.HeadFolder.Latest;
 import io.muster.backup.format.LogPoint;
 import io.muster.backup.format.TimelineId;
 import io.muster.backup.lineage.Ancestry;
@@ -18,7 +16,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +28,6 @@ final class LineageWatch {
     private static final int NOTED_FAILURES = 2;
 
     private final BackupSource source;
-    private final ObjectStore store;
     private final BackupHealth health;
     private final LineageReader reader;
     private final OwnLog log;
@@ -51,7 +47,6 @@ final class LineageWatch {
 
     LineageWatch(BackupSource source, ObjectStore store, BackupHealth health) {
         this.source = source;
-        this.store = store;
         this.health = health;
         this.reader = new LineageReader(store, source.settings().key());
         this.log = new OwnLog(source);
@@ -69,7 +64,7 @@ final class LineageWatch {
         boolean moved = !seat.equals(examined);
         recorded &= !moved;
         if (moved || (!last && (suspicious || health.isFailing(Job.LINEAGE) || isDue()))) {
-            examine(seat, last);
+            examine(found, seat, last);
         }
         if (seat.filter(Seat::proved).isPresent()) {
             remember(() -> pruned.saw(found.orElseThrow().head().point(), recorded));
@@ -83,7 +78,7 @@ final class LineageWatch {
         }
         recorded = false;
         if (!last && isDue()) {
-            examine(seatIn(found), false);
+            examine(found, seatIn(found), false);
         }
     }
 
@@ -127,14 +122,14 @@ final class LineageWatch {
                 proved && head.writer() == source.member().id()));
     }
 
-    private void examine(Optional<Seat> seat, boolean last) throws InterruptedException {
+    private void examine(Optional<Found> found, Optional<Seat> seat, boolean last) throws InterruptedException {
         idleRounds = 0;
         if (source.isInDoubt() || source.member().history() == 0) {
             return;
         }
         try {
             if (seat.filter(Seat::proved).isPresent()) {
-                record(seat.get());
+                record(seat.get(), found.orElseThrow().head());
             } else if (source.leads() && !last) {
                 compareWithoutTimeline();
             } else if (seat.isPresent() && !last) {
@@ -150,7 +145,7 @@ final class LineageWatch {
         }
     }
 
-    private void record(Seat seat) throws IOException {
+    private void record(Seat seat, Head head) throws IOException {
         BackupLineage stored = reader.read();
         Optional<TimelineSummary> before = stored.find(seat.timeline);
         if (before.isEmpty()) {
@@ -159,29 +154,16 @@ final class LineageWatch {
         }
         TimelineSummary proved = ancestry.extend(
                 before.get(),
+                head.index(),
                 stored,
                 sharedLog(seat.writes ? Long.MAX_VALUE : before.get().start()));
         TimelineSummary own = proved.plus(stored.with(proved).flattened(proved));
         report(stored.with(own), own, seat.writes);
         if (!own.ancestry().equals(before.get().ancestry())) {
-            if (!hasOnlyOwnHeads(own.id())) {
-                recorded = false;
-                return;
-            }
             reader.records()
                     .add(own.id(), own.ancestry().withoutDrop(), source.clock().instant());
         }
         recorded = failures == 0;
-    }
-
-    // Two clusters may begin in one folder at once. Only the one that did not see the other's head uploads data, so no
-    // fork shows, and a record of the other one would be taken for a fact about that data.
-    private boolean hasOnlyOwnHeads(TimelineId timeline) throws IOException {
-        Latest latest = new HeadFolder(store, timeline).latest();
-        return latest.head().isPresent()
-                && Stream.concat(latest.head().map(Head::point).stream(), latest.recent().stream())
-                        .map(log::relationTo)
-                        .allMatch(relation -> relation == Relation.CONTAINED || relation == Relation.PRUNED);
     }
 
     // The cluster cannot begin a timeline, for example because the target refuses writes.
@@ -195,7 +177,7 @@ final class LineageWatch {
                 new TimelineId(source.member().clusterId(), source.member().history(), 0);
         var blank = new TimelineSummary(
                 unnamed, end.index(), end.index(), end.index(), end, Instant.MAX, 0, true, Ancestry.UNKNOWN);
-        TimelineSummary own = ancestry.extend(blank, stored, sharedLog(Long.MAX_VALUE));
+        TimelineSummary own = ancestry.extend(blank, end.index(), stored, sharedLog(Long.MAX_VALUE));
         report(stored.with(own), own, false);
     }
 

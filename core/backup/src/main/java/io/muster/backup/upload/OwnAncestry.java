@@ -46,7 +46,10 @@ final class OwnAncestry {
     }
 
     /// The member's timeline with those facts.
-    TimelineSummary extend(TimelineSummary own, BackupLineage lineage, SharedLog log) throws IOException {
+    ///
+    /// @param proved up to this index, the timeline is known to be the member's log. Later changes may be
+    // another's.
+    TimelineSummary extend(TimelineSummary own, long proved, BackupLineage lineage, SharedLog log) throws IOException {
         BackupOrigin origin = origin(own, lineage);
         TimelineSummary known =
                 own.plus(new Ancestry(Optional.empty(), Extents.NONE, origin, arrivals(own, origin), 0));
@@ -58,7 +61,7 @@ final class OwnAncestry {
                 found.add(new LogPrefix(other.id(), sharedWith(other, own, log)));
             }
         }
-        Extents shares = Extents.of(found.stream()).upTo(own.end());
+        Extents shares = Extents.of(found.stream()).upTo(Math.min(proved, own.end()));
         return known.plus(new Ancestry(parent(own, shares, lineage), shares, BackupOrigin.NONE, Arrivals.NONE, 0));
     }
 

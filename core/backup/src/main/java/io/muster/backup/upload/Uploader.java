@@ -7,6 +7,7 @@ import io.muster.backup.format.LogPoint;
 import io.muster.backup.format.Timeline;
 import io.muster.backup.format.TimelineId;
 import io.muster.backup.store.ObjectStore;
+import io.muster.backup.upload.FolderChoice.Claimed;
 import io.muster.backup.upload.OwnLog.Position;
 import io.muster.backup.upload.OwnLog.Relation;
 import io.muster.backup.upload.TimelineSearch.Found;
@@ -37,6 +38,7 @@ final class Uploader {
     private final OwnLog log;
     private final TimelineSearch search;
     private final LineageWatch lineage;
+    private final FolderChoice folders;
     private Optional<Found> continued = Optional.empty();
     // Present while this member has uploaded nothing after that head.
     private Optional<Head> written = Optional.empty();
@@ -61,6 +63,7 @@ final class Uploader {
         this.log = new OwnLog(source);
         this.search = new TimelineSearch(source, store, log);
         this.lineage = new LineageWatch(source, store, health);
+        this.folders = new FolderChoice(search, lineage);
     }
 
     /// Reads the head, and uploads the new entries if it is this member's turn.
@@ -208,8 +211,7 @@ final class Uploader {
     }
 
     private boolean begin(Instant time, String reason) throws IOException, InterruptedException {
-        List<TimelineId> existing = TimelineId.in(store);
-        for (TimelineId id : existing) {
+        for (TimelineId id : TimelineId.in(store)) {
             search.open(id).requireKey();
         }
         upkeep.cancel();
@@ -218,21 +220,23 @@ final class Uploader {
         if (!own.point().isKnown()) {
             throw new IOException("the cluster does not accept the empty write with which a timeline begins");
         }
-        Timeline timeline = search.open(nextTimeline(existing));
-        Head head = stamped(
-                new Head(
-                        member.id(),
-                        own.point().index(),
-                        own.point().fingerprint(),
-                        time,
-                        own.check().revision(),
-                        false,
-                        false,
-                        timeline.keyId(),
-                        log.lastWrite(own.point().index(), source.clock().instant()),
-                        0),
+        Head current = new Head(
+                member.id(),
+                own.point().index(),
+                own.point().fingerprint(),
+                time,
+                own.check().revision(),
                 false,
-                appendsOnly());
+                false,
+                search.open(search.first()).keyId(),
+                log.lastWrite(own.point().index(), source.clock().instant()),
+                0);
+        Optional<Claimed> claimed = folders.claim(current);
+        if (claimed.isEmpty()) {
+            return false;
+        }
+        Timeline timeline = claimed.get().timeline();
+        Head head = stamped(claimed.get().head(), false, appendsOnly());
         log.forgetFailures();
         timeline.begin(head);
         noteWritten(timeline, head);
@@ -243,13 +247,9 @@ final class Uploader {
                 timeline.id(),
                 source.settings().url(),
                 reason);
-        // Of two clusters that begin in one folder at once, at least one sees the other before it uploads any data.
-        Optional<Found> begun = search.read(timeline.id());
-        if (begun.isEmpty() || !begun.get().head().equals(head) || isShared(begun.get())) {
-            return false;
-        }
         upkeep.startIfDue(timeline, head);
-        return true;
+        // The head of an earlier attempt lacks the entries since then.
+        return head.time().equals(current.time());
     }
 
     // No other fork has a new entry, so none takes the timeline for its own. Failing attempts share one entry.
@@ -261,16 +261,6 @@ final class Uploader {
                 markedTerm = term;
             }
         }
-    }
-
-    // A folder without objects is reused, so that failing attempts leave only one.
-    private TimelineId nextTimeline(List<TimelineId> existing) throws IOException {
-        TimelineId first = search.first();
-        TimelineId highest = existing.reversed().stream()
-                .filter(first::sharesHistoryWith)
-                .findFirst()
-                .orElse(first);
-        return lineage.unmentioned(search.open(highest).isUnused() ? highest : highest.next());
     }
 
     private void extend(Found found, Surplus surplus, Position own, Optional<Instant> confirmed) throws IOException {
@@ -360,6 +350,7 @@ final class Uploader {
 
     private void keepFrom(Timeline timeline, Head head) {
         upkeep.saw(timeline, head);
+        folders.saw(head);
         source.log().keepFrom(head.index());
     }
 

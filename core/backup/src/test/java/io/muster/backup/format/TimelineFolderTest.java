@@ -130,6 +130,21 @@ class TimelineFolderTest {
     }
 
     @Test
+    void onlyTheFirstClaimIsAloneUntilTheTimelineIsDeleted() throws IOException {
+        Head head = head(15, 0);
+        String first = ClaimFolder.nameFor(head);
+        String second = ClaimFolder.nameFor(head.movedTo(new LogPoint(15, 1015), head.time(), 0, head.lastWrite()));
+
+        assertEquals(List.of(first), timeline.claims().add(first));
+        assertEquals(List.of(first), timeline.claims().add(first));
+        assertEquals(List.of(first, second), timeline.claims().add(second));
+        assertTrue(timeline.isUnused());
+
+        timeline.deleteAll();
+        assertEquals(List.of(), timeline.claims().names());
+    }
+
+    @Test
     void aDamagedHeadIsNotPassedOver() throws IOException {
         timeline.begin(head(10, 1));
         timeline.put(head(11, 2));

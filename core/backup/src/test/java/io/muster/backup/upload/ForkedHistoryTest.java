@@ -2,16 +2,20 @@ package io.muster.backup.upload;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.backup.format.ClientWrite;
 import io.muster.backup.format.Head;
 import io.muster.backup.format.LogPoint;
 import io.muster.backup.format.Timeline;
 import io.muster.backup.format.TimelineId;
+import io.muster.backup.lineage.Ancestry;
 import io.muster.backup.lineage.AncestryRecords;
+import io.muster.backup.lineage.Extents;
+import io.muster.backup.lineage.LogPrefix;
+import io.muster.backup.lineage.TimelineDrop;
 import io.muster.backup.restore.Inventory;
 import io.muster.backup.restore.Rebuild;
 import io.muster.backup.restore.RestorePoint;
@@ -30,13 +34,18 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two clusters from copies of one disk, whose logs both contain the head at their common target.
 @Tag("integration")
@@ -138,18 +147,113 @@ class ForkedHistoryTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, ''", "true, head", "false, ''", "false, head"})
+    void twoLogsThatBeginAtOnceStayApart(boolean longerIsLate, String delayedObject) throws Exception {
+        // Neither log has this end, so both must begin a timeline.
+        Head last = inventory(first).head().orElseThrow();
+        inventory(first).timeline().put(farAhead(last, last.lastWrite()));
+        original.write(5);
+        copy.write(9);
+        BackedUpCluster late = longerIsLate ? copy : original;
+        BackedUpCluster early = longerIsLate ? original : copy;
+        CompletableFuture<Boolean> delayed = new CompletableFuture<>();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        rules.beforePut = name -> {
+            if (name.startsWith(first.next() + "/" + delayedObject)) {
+                delayed.complete(true);
+                released.join();
+            }
+        };
+        early.host = BackupHost.SYSTEM;
+        late.host = rules;
+        TimelineId ofEarly;
+        try {
+            late.startBackup(1);
+            Eventually.await("the delayed upload", delayed::isDone);
+            early.startBackup(1);
+            ofEarly = awaitTimelineOf(early);
+            early.stopBackup(1);
+        } finally {
+            released.complete(true);
+        }
+        TimelineId ofLate = awaitTimelineOf(late);
+
+        assertThrows(IOException.class, () -> late.restore(new RestorePoint.Newest()));
+        assertRestores(early, ofEarly);
+        assertRestores(late, ofLate);
+        Eventually.await("the finding", () -> late.findings(1).contains("backup-conflict"));
+        var _ = new TimelineDrop(inventory(first).timeline().store(), Optional.empty())
+                .perform(List.of(ofEarly.toString()), late.now());
+        Eventually.await("the remedy", () -> !late.findings(1).contains("backup-conflict"));
+        late.assertRestoresV2();
+    }
+
     @Test
-    void aClusterRecordsNothingInAFolderThatAnotherHasBegunFirst() throws Exception {
+    void aRecordSaysNothingOfAnotherLogsChangesBeyondTheHead() throws Exception {
+        Head last = inventory(first).head().orElseThrow();
+        rules.refused = name -> name.contains("/heads/") || name.contains("/claims/");
+        copy.host = rules;
+        copy.write(9);
+        copy.startBackup(1);
+        Eventually.await("the changes", () -> inventory(first).changes().stream()
+                .anyMatch(each -> each.index() >= last.index() + 9));
+        copy.stopBackup(1);
+        // A third log has the original's writes, and has then gone its own way.
+        original.write(5);
+        Eventually.await("the status", () -> original.members.member(1).status().index() >= last.index() + 5);
+        LogPoint write = pointAt(original, original.members.member(1).status().index());
+        new Timeline(inventory(first).timeline().store(), first.next(), Optional.empty())
+                .begin(farAhead(last, new ClientWrite(write.index(), write.fingerprint(), last.time())));
+
+        original.startBackup(1);
+        Eventually.await("a record", () -> original.catalog()
+                .lineage()
+                .find(first)
+                .orElseThrow()
+                .ancestry()
+                .shares()
+                .has(first.next()));
+
+        assertThrows(IOException.class, () -> original.restore(new RestorePoint.Newest()));
+    }
+
+    @Test
+    void failingAttemptsToBeginShareOneFolder() throws Exception {
+        Head last = inventory(first).head().orElseThrow();
+        inventory(first).timeline().put(farAhead(last, last.lastWrite()));
+        AtomicInteger attempts = new AtomicInteger();
+        rules.refused = name -> name.contains("/heads/") && attempts.incrementAndGet() <= 2;
+        rules.beforePut = name -> {
+            if (name.contains("/heads/") && attempts.get() < 2) {
+                original.write(1);
+            }
+        };
+        original.startBackup(1);
+
+        assertEquals(first.next(), awaitTimelineOf(original));
+        assertRestores(original, first.next());
+    }
+
+    // The other cluster claims nothing, like one of 0.3.0.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClusterRecordsNothingInAFolderThatAnotherHasBegunFirst(boolean hasRecord) throws Exception {
         original.write(5);
         original.startBackup(1);
         awaitTimelineOf(original);
         original.stopBackup(1);
         Head foreign = inventory(first).head().orElseThrow();
         Timeline contested = new Timeline(inventory(first).timeline().store(), first.next(), Optional.empty());
+        AncestryRecords records = new AncestryRecords(contested.store(), Optional.empty());
         AtomicBoolean begun = new AtomicBoolean();
         rules.beforePut = name -> {
             if (name.startsWith(contested.id().folder() + "/") && !begun.getAndSet(true)) {
                 assertDoesNotThrow(() -> contested.begin(foreign));
+                if (hasRecord) {
+                    Ancestry shared = Ancestry.sharing(Extents.of(new LogPrefix(first, foreign.index())));
+                    assertDoesNotThrow(() -> records.add(contested.id(), shared, Instant.EPOCH));
+                }
             }
         };
         copy.host = rules;
@@ -157,7 +261,8 @@ class ForkedHistoryTest {
         copy.startBackup(1);
 
         assertEquals(contested.id().next(), awaitTimelineOf(copy));
-        assertFalse(new AncestryRecords(contested.store(), Optional.empty()).exist(contested.id()));
+        assertEquals(hasRecord, records.exist(contested.id()));
+        assertThrows(IOException.class, () -> copy.restore(new RestorePoint.Newest()));
     }
 
     @Test
@@ -175,6 +280,10 @@ class ForkedHistoryTest {
         copy.write(1);
         awaitTimelineOf(copy);
         assertTrue(inventory(first).head().orElseThrow().lastWrite().index() > before.index());
+    }
+
+    private static Head farAhead(Head head, ClientWrite lastWrite) {
+        return head.movedTo(new LogPoint(head.index() + 100_000, 1), head.time(), head.revision(), lastWrite);
     }
 
     private static int byEnd(Inventory one, Inventory other) {
@@ -212,12 +321,14 @@ class ForkedHistoryTest {
     }
 
     private static boolean isInLog(BackedUpCluster cluster, Head head) throws IOException {
-        if (head.index() > cluster.members.member(1).status().index()) {
-            return false;
-        }
+        return head.index() <= cluster.members.member(1).status().index()
+                && pointAt(cluster, head.index()).equals(head.point());
+    }
+
+    private static LogPoint pointAt(BackedUpCluster cluster, long index) throws IOException {
         try (CommittedLog log = new CommittedLog(cluster.members.member(1), 0)) {
-            byte[] entry = log.read(head.index(), head.index(), 1).getFirst().payload();
-            return LogPoint.of(head.index(), Operation.decode(entry)).equals(head.point());
+            return LogPoint.of(
+                    index, Operation.decode(log.read(index, index, 1).getFirst().payload()));
         }
     }
 
