@@ -28,7 +28,7 @@ public record LineageText(BackupLineage lineage) {
                 + lineage.timelines().stream()
                         .map(each -> "\n  " + each.id() + ": " + extent(each) + "; " + relations(each))
                         .collect(Collectors.joining())
-                + "\nA cluster from \"etcdctl backup restore --timeline NAME\" drops the writes of the others."
+                + "\nWith undelete or verify, --timeline drops nothing. A cluster from \"etcdctl backup restore --timeline NAME\" drops the writes of the others."
                 + " To give up one timeline, run \"etcdctl backup drop --timeline NAME\"";
     }
 

@@ -153,11 +153,13 @@ record RestoreSteps(StartInput in, HeartbeatReading.Present register, int size, 
             Duration pause = Collections.min(List.of(period.dividedBy(20), PAUSE_MAX));
             return new StartStep.Wait(
                     cause,
-                    SILENT + "; the backup is restored once the cluster has renewed no heartbeat for " + seconds(period)
-                            + ", in " + seconds(roughly(left, period)) + " at the earliest",
+                    response()
+                            .orElse(SILENT + "; the backup is restored once the cluster has renewed no heartbeat for "
+                                    + seconds(period) + ", in " + seconds(roughly(left, period)) + " at the earliest"),
                     pause);
         }
-        return obstacle(findable)
+        return response()
+                .or(() -> obstacle(findable))
                 .or(() -> Staging.obstacle(in, source.state().orElseThrow(), size))
                 .or(() -> claim(source))
                 .<StartStep>map(reason -> new StartStep.Wait(
@@ -193,15 +195,18 @@ record RestoreSteps(StartInput in, HeartbeatReading.Present register, int size, 
         }
     }
 
-    private Optional<String> obstacle(boolean findable) {
+    private Optional<String> response() {
         List<String> responses = probes(replies).stream()
                 .filter(PeerProbe::mayRun)
                 .map(PeerProbe::describe)
                 .toList();
-        if (!responses.isEmpty()) {
-            return Optional.of("a member may still run: " + responses
-                    + "; the backup is restored once nothing responds at these addresses");
-        }
+        return responses.isEmpty()
+                ? Optional.empty()
+                : Optional.of("a member may still run: " + responses
+                        + "; the backup is restored once nothing responds at these addresses");
+    }
+
+    private Optional<String> obstacle(boolean findable) {
         if (!findable) {
             return Optional.of(
                     others() < size

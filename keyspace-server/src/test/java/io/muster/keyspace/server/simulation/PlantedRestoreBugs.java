@@ -19,7 +19,7 @@ final class PlantedRestoreBugs {
                 bug(
                         "ignored-response",
                         "New machines restore the backup although an old member accepts connections.",
-                        Mutation.returnsEmpty(START + "RestoreSteps", "obstacle")),
+                        Mutation.returnsEmpty(START + "RestoreSteps", "response")),
                 bug(
                         "hasty-claim",
                         "New machines restore the backup without waiting for a heartbeat.",

@@ -326,6 +326,17 @@ class RestoreStepsTest {
     }
 
     @Test
+    void aHangingMemberIsNamedFromTheFirstRound() throws Exception {
+        ScriptedStart start = lost("a");
+        start.probes.put(url("c"), new PeerProbe.Unknown(url("c"), "timeout"));
+
+        String reason =
+                assertInstanceOf(StartStep.Wait.class, start.runARound()).reason();
+
+        assertTrue(reason.startsWith("a member may still run"), reason);
+    }
+
+    @Test
     void aServerWithAWrongSecretIsNotToldToRestore() throws Exception {
         ScriptedStart start = lost("x");
         start.heartbeat = new HeartbeatReading.Unverified("not signed", new HeartbeatStore.Content("", ""));
