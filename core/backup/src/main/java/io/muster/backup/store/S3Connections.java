@@ -2,11 +2,10 @@ package io.muster.backup.store;
 
 import io.muster.http.client.Authority;
 import io.muster.http.client.ProxyRules;
+import io.muster.http.client.UrlLogin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -63,22 +62,12 @@ public final class S3Connections implements SdkHttpService {
 
     private static BasicCredentialsProvider passwords(ProxyRules proxies) {
         var passwords = new BasicCredentialsProvider();
-        Stream.of(proxies.plain(), proxies.secure())
-                .filter(Objects::nonNull)
-                .filter(proxy -> Authority.rawUserInfo(proxy).isPresent())
-                .forEach(proxy -> {
-                    String[] words = Authority.rawUserInfo(proxy).orElseThrow().split(":", 2);
-                    passwords.setCredentials(
-                            new AuthScope(host(proxy)),
-                            new UsernamePasswordCredentials(
-                                    decode(words[0]),
-                                    decode(words.length < 2 ? "" : words[1]).toCharArray()));
-                });
+        Stream.of(proxies.plain(), proxies.secure()).filter(Objects::nonNull).forEach(proxy -> UrlLogin.of(proxy)
+                .ifPresent(login -> passwords.setCredentials(
+                        new AuthScope(host(proxy)),
+                        new UsernamePasswordCredentials(
+                                login.user(), login.password().toCharArray()))));
         return passwords;
-    }
-
-    private static String decode(String text) {
-        return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
     private static HttpHost host(URI proxy) {

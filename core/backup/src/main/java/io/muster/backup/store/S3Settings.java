@@ -7,6 +7,7 @@ import io.muster.common.tls.SystemAuthorities;
 import io.muster.common.tls.UnusableTls;
 import io.muster.http.client.Authority;
 import io.muster.http.client.ProxyRules;
+import io.muster.http.client.UrlLogin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -87,7 +88,7 @@ record S3Settings(Optional<URI> endpoint, Optional<String> region, boolean pathS
         return endpoint.filter(uri -> !Authority.isSecure(uri))
                 .flatMap(Authority::of)
                 .map(server -> proxies.to(false, server.host(), server.port(false)))
-                .flatMap(Authority::rawUserInfo)
+                .flatMap(UrlLogin::of)
                 .isPresent();
     }
 

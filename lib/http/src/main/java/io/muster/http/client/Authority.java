@@ -32,14 +32,6 @@ public record Authority(String host, int port) {
         return Optional.of(new Authority(named.group(1), port == null ? -1 : Integer.parseInt(port)));
     }
 
-    /// The user and password of a URL, still percent-encoded. Unlike [URI#getRawUserInfo()], this also finds them
-    /// before a name with an underscore, and if the password has an `@`.
-    public static Optional<String> rawUserInfo(URI url) {
-        return Optional.ofNullable(url.getRawAuthority())
-                .filter(text -> text.contains("@"))
-                .map(text -> text.substring(0, text.lastIndexOf('@')));
-    }
-
     /// Whether the URL names a Unix socket. As in etcd, `unix://host:port` is the file `host:port`.
     public static boolean isUnix(URI url) {
         return "unix".equals(url.getScheme()) || "unixs".equals(url.getScheme());

@@ -1,8 +1,6 @@
 package io.muster.http.client;
 
 import java.net.URI;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.eclipse.jetty.client.BasicAuthentication.BasicResult;
@@ -42,15 +40,8 @@ final class ForwardProxy extends HttpProxy {
     }
 
     private void introduce(HttpClient client) {
-        String user = url.getRawUserInfo();
-        if (user != null) {
-            String[] words = user.split(":", 2);
-            client.getAuthenticationStore()
-                    .addAuthenticationResult(new BasicResult(
-                            getURI(),
-                            HttpHeader.PROXY_AUTHORIZATION,
-                            URLDecoder.decode(words[0], StandardCharsets.UTF_8),
-                            words.length < 2 ? "" : URLDecoder.decode(words[1], StandardCharsets.UTF_8)));
-        }
+        UrlLogin.of(url)
+                .map(login -> new BasicResult(getURI(), HttpHeader.PROXY_AUTHORIZATION, login.user(), login.password()))
+                .ifPresent(client.getAuthenticationStore()::addAuthenticationResult);
     }
 }

@@ -17,6 +17,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -111,6 +112,16 @@ class WebClientTest {
             assertEquals("GET http://nowhere.invalid/a", text(proxied.send(at("http://nowhere.invalid/a"))));
         }
         assertEquals(List.of("GET http://nowhere.invalid/a for nowhere.invalid by Basic bWU6c2VjcmV0"), requests);
+    }
+
+    @Test
+    void aProxyGetsAPasswordWithReservedCharacters() throws Exception {
+        ProxyRules proxies = ProxyRules.through("http://me:a+b@c%2Fd@127.0.0.1:" + port());
+        try (WebClient proxied = new WebClient(proxies, CONNECT_LIMIT)) {
+            assertEquals(200, proxied.send(at("http://nowhere.invalid/a")).status());
+        }
+        String login = Base64.getEncoder().encodeToString("me:a+b@c/d".getBytes(StandardCharsets.UTF_8));
+        assertEquals(List.of("GET http://nowhere.invalid/a for nowhere.invalid by Basic " + login), requests);
     }
 
     @Test
