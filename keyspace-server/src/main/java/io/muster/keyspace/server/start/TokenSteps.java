@@ -57,13 +57,17 @@ final class TokenSteps {
             }
             return atFullToken(in, TokenReader.awaitFull(in, roster, own.get()), self);
         }
-        if (!settings.expectsHealing() && !roster.isInitial(self.hexId()) && !settings.mayFallBack()) {
-            return DiscoveryFailure.of(in, TokenReader.errors(settings).clusterFull());
-        }
+        boolean initial = roster.isInitial(self.hexId());
         if (!settings.expectsHealing()
-                && roster.isInitial(self.hexId())
-                && settings.source() instanceof ClusterSource.Discovery) {
-            return DiscoveryFailure.of(in, RegistrationSteps.urlErrors(settings).duplicateId(self));
+                && (initial ? settings.source() instanceof ClusterSource.Discovery : !settings.mayFallBack())) {
+            if (settings.backup().isPresent()) {
+                reportIfLost(in, known(in, roster));
+            }
+            return DiscoveryFailure.of(
+                    in,
+                    initial
+                            ? RegistrationSteps.urlErrors(settings).duplicateId(self)
+                            : TokenReader.errors(settings).clusterFull());
         }
         return atFullToken(in, roster, self);
     }
@@ -314,18 +318,22 @@ final class TokenSteps {
                 settings, self, objection(self.id(), running, published).orElse(DiscoveryFailure.BOOTSTRAPPED)));
     }
 
+    // A refusal or a plain proxy has no wait that could name the backup.
+    private static void reportIfLost(StartInput in, KnownCluster known) {
+        Sighting seen = Sighting.at(in, known.peerUrls(), known.clusterIds());
+        if (!BackupGate.adviceIfLost(in, seen.probes()).isEmpty()) {
+            in.report(StartStep.Level.WARNING, AutoJoinSteps.silence(in, seen));
+        }
+    }
+
     /// For a server that is too late to be an initial member.
     ///
     /// @param lostMember its refusal, if it has an initial member's registration or address
     private static StartStep afterBootstrap(StartInput in, KnownCluster known, Optional<StartStep> lostMember) {
         StartSettings settings = in.settings();
         AgreementSteps.leave(in);
-        // A refusal or a plain proxy has no wait that could say this.
         if (settings.backup().isPresent()) {
-            Sighting seen = Sighting.at(in, known.peerUrls(), known.clusterIds());
-            if (!BackupGate.adviceIfLost(in, seen.probes()).isEmpty()) {
-                in.report(StartStep.Level.WARNING, AutoJoinSteps.silence(in, seen));
-            }
+            reportIfLost(in, known);
         }
         if (settings.joinsAutomatically() || AgreementSteps.hasUnstartedPlace(in, known)) {
             Optional<StartStep> join = AutoJoinSteps.next(in, known);

@@ -179,6 +179,8 @@ class BackupGateTest {
     @ParameterizedTest
     @CsvSource({
         "x, true, ''",
+        "a, true, ''",
+        "x, true, --discovery-fallback=exit",
         "a, true, --join=auto",
         "x, true, --join=auto",
         "x, true, --join=auto --discovery-fallback=exit",
