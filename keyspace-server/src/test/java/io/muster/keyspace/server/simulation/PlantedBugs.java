@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Tells how long each planted bug hides.
 ///
-/// @param limit for each of them
+/// @param limit for finding each of them, and again for shrinking its scenario
 /// @param saveTo the directory for the shortest scenarios; empty to save none
 record PlantedBugs(Duration limit, String saveTo, LongFunction<Schedule> generator) {
     /// @param names separated by commas, or `all`
@@ -59,7 +59,7 @@ record PlantedBugs(Duration limit, String saveTo, LongFunction<Schedule> generat
         }
         System.out.println("    " + found.violation());
         if (!saveTo.isEmpty()) {
-            Search.Found shortest = found.shrunk(program);
+            Search.Found shortest = found.shrunk(program, limit);
             String text = "# " + bug.text() + "\n# " + shortest.violation() + "\n"
                     + shortest.schedule().toText();
             Files.writeString(Path.of(saveTo, bug.name() + ".txt"), text);

@@ -30,9 +30,11 @@ final class Search {
 
     /// What is wrong after a schedule.
     record Found(Schedule schedule, String violation) {
-        /// The shortest schedule that fails like this one.
-        Found shrunk(Function<Schedule, @Nullable String> run) {
-            Schedule shortest = Shrinker.shrink(schedule, violation, run);
+        /// The shortest schedule that fails like this one, of those that are found in that time.
+        Found shrunk(Function<Schedule, @Nullable String> run, Duration limit) {
+            long begin = System.nanoTime();
+            Schedule shortest =
+                    Shrinker.shrink(schedule, violation, run, () -> System.nanoTime() - begin < limit.toNanos());
             String last = run.apply(shortest);
             return last == null ? this : new Found(shortest, last);
         }

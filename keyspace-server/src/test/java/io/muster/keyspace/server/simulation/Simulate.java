@@ -26,6 +26,7 @@ public final class Simulate {
               --plant BUG,...  takes guards out of the program and tells how long each bug hides
               --save DIRECTORY for the shortest scenario that finds each planted bug
             """;
+    private static final Duration SHRINKING = Duration.ofSeconds(90);
 
     private long seed = ThreadLocalRandom.current().nextLong(1_000_000_000);
     private double minutes = 2;
@@ -106,9 +107,9 @@ public final class Simulate {
             return true;
         }
         System.out.println("seed " + found.schedule().seed() + ": " + found.violation());
-        System.out.println("looking for a shorter way there ...");
-        Schedule shortest =
-                found.shrunk(schedule -> Simulation.run(schedule).violation()).schedule();
+        System.out.println("looking for a shorter way there, for up to " + SHRINKING.toSeconds() + " s");
+        Schedule shortest = found.shrunk(schedule -> Simulation.run(schedule).violation(), SHRINKING)
+                .schedule();
         System.out.println();
         System.out.print(shortest.toText());
         System.out.println();
