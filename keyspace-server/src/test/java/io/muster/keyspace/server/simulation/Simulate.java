@@ -47,6 +47,7 @@ public final class Simulate {
             System.err.print(USAGE);
             System.exit(2);
         }
+        RememberedSignature.install();
         System.exit(asked.run() ? 0 : 1);
     }
 

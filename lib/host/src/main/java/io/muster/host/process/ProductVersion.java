@@ -13,10 +13,16 @@ public final class ProductVersion {
     /// The lowest version among a cluster's members, in etcd's form.
     public static final String ETCD_CLUSTER = "2.3.0";
 
+    private static final String MUSTER = read();
+
     private ProductVersion() {}
 
     /// The version of Muster, as set by the build.
     public static String muster() {
+        return MUSTER;
+    }
+
+    private static String read() {
         try (InputStream in = ProductVersion.class.getResourceAsStream("version.properties")) {
             Properties properties = new Properties();
             properties.load(in);
