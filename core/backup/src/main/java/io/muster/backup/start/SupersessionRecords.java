@@ -65,6 +65,10 @@ public final class SupersessionRecords {
         byte[] text = ("format=1\nhistory=" + Long.toHexString(record.history()) + "\nsuccessor="
                         + Long.toHexString(record.successor()) + "\n")
                 .getBytes(StandardCharsets.UTF_8);
+        if (key.isPresent()) {
+            // An old machine may have the settings from before the key was added.
+            new SupersessionRecords(store, Optional.empty()).add(record);
+        }
         String name = FOLDER + nameOf(text);
         AppendOnly.put(store, name, text);
         if (!all().contains(record)) {

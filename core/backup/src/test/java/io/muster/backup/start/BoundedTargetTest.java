@@ -92,11 +92,20 @@ class BoundedTargetTest {
         assertEquals(List.of(genuine), target("encrypted", key()).superseded());
 
         List<Path> records = files(root.resolve("encrypted/superseded"));
-        assertEquals(3, records.size());
+        assertEquals(5, records.size());
         for (Path record : records) {
             Files.writeString(record, Files.readString(record).replace("successor=2", "successor=9"));
         }
         assertEquals(List.of(), target("encrypted", key()).superseded());
+    }
+
+    @Test
+    void aMemberFromBeforeTheKeyWasAddedSeesItsSuccession() throws Exception {
+        var record = new Supersession(HISTORY, 2);
+
+        target("encrypted", key()).supersede(record);
+
+        assertEquals(List.of(record), target("encrypted", Optional.empty()).superseded());
     }
 
     @Test

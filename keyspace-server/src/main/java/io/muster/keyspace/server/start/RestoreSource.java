@@ -10,9 +10,15 @@ import java.util.TreeSet;
 
 /// Whether the backup target has the last state of the cluster that wrote a heartbeat.
 record RestoreSource(ClusterHeartbeat heartbeat, TargetState.Read target) {
+    private static final String OTHER_URL =
+            ". If the cluster last used another URL, correct --backup-url and its key, and restart this server";
 
     /// The target's default state, if it has one.
     Optional<TargetState.Restorable> state() {
+        return stateIn(target);
+    }
+
+    static Optional<TargetState.Restorable> stateIn(TargetState.Read target) {
         return switch (target.content()) {
             case TargetState.Restorable state -> Optional.of(state);
             case TargetState.Empty(Optional<TargetState.Restorable> newest) -> newest;
@@ -35,7 +41,7 @@ record RestoreSource(ClusterHeartbeat heartbeat, TargetState.Read target) {
             return Optional.of(
                     target.content() instanceof TargetState.Unusable unusable
                             ? unusable.reason()
-                            : "the backup target has no state of the cluster");
+                            : "the backup target has no state of the cluster" + OTHER_URL);
         }
         TargetState.Restorable state = state().get();
         if (state.cluster() != heartbeat.clusterId() || !histories().contains(state.history())) {
@@ -51,7 +57,8 @@ record RestoreSource(ClusterHeartbeat heartbeat, TargetState.Read target) {
         boolean complete = state.history() == heartbeat.history() && state.index() >= heartbeat.index();
         Duration lag = Duration.between(state.time(), heartbeat.time());
         return !complete && lag.compareTo(heartbeat.restoreAfter()) > 0
-                ? Optional.of("the backup ends at " + state.time() + ", but the cluster ran until " + heartbeat.time())
+                ? Optional.of("the backup ends at " + state.time() + ", but the cluster ran until " + heartbeat.time()
+                        + OTHER_URL)
                 : Optional.empty();
     }
 

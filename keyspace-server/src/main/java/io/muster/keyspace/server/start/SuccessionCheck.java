@@ -42,19 +42,34 @@ final class SuccessionCheck {
                 && present.heartbeat().clusterId() == member.identity().clusterId()) {
             return renew(in, present);
         }
-        // An empty target may be the wrong one, and a token without a heartbeat may have lost it.
-        boolean known = target instanceof TargetState.Read read
-                && (!(read.content() instanceof TargetState.Empty(var newest) && newest.isEmpty())
-                        || !(reading instanceof HeartbeatReading.Unreadable));
-        return known || history == 0 || hasLeader(in, member, history)
+        Optional<String> doubt = doubt(target, reading, history);
+        return doubt.isEmpty() || history == 0 || hasLeader(in, member, history)
                 ? Optional.empty()
                 : Optional.of(new StartStep.Wait(
                         WaitCause.Kind.SUCCESSION_UNKNOWN.cause(),
                         "this member starts once it can tell that no restored cluster has succeeded its own. The heartbeat: "
                                 + describe(reading) + ". The backup target: "
-                                + (target instanceof TargetState.Unreadable(String reason) ? reason : "it is empty")
+                                + doubt.get()
                                 + ". To start without this check, remove --backup-restore-after",
                         PAUSE));
+    }
+
+    /// Why a target without a record does not show that no succession has taken place.
+    private static Optional<String> doubt(TargetState target, HeartbeatReading reading, long history) {
+        if (!(target instanceof TargetState.Read read)) {
+            return Optional.of(((TargetState.Unreadable) target).reason());
+        }
+        boolean unreadable = reading instanceof HeartbeatReading.Unreadable;
+        // An empty target may be the wrong one, and a token without a heartbeat may have lost it.
+        if (unreadable && read.content() instanceof TargetState.Empty(var newest) && newest.isEmpty()) {
+            return Optional.of("it is empty");
+        }
+        // The record may be at an earlier URL, or from before the key was added.
+        return RestoreSource.stateIn(read)
+                .filter(state -> (unreadable || reading instanceof HeartbeatReading.Unverified)
+                        && state.ancestors().contains(history))
+                .map(state ->
+                        "its timeline " + state.timeline() + " was restored or forced from this member's cluster");
     }
 
     /// Whether an automatic restore has made this member, which has not run yet. An operator's has no history ID.

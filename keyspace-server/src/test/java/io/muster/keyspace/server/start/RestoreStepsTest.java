@@ -125,6 +125,7 @@ class RestoreStepsTest {
                 obstacle("is not that of cluster", start -> holds(start, state(CLUSTER + 1, OLD, 100, END))),
                 obstacle("with history 4d", start -> holds(start, state(CLUSTER, ANCESTOR, 100, END))),
                 obstacle("the backup ends at", start -> holds(start, state(CLUSTER, OLD, 99, END.minusSeconds(41)))),
+                obstacle("correct --backup-url", start -> holds(start, state(CLUSTER, OLD, 99, Instant.EPOCH))),
                 obstacle("but the cluster ran until", start -> {
                     start.heartbeat = present(CLAIMED);
                     holds(start, state(CLUSTER, OLD, 500, END.minusSeconds(41)));
@@ -321,6 +322,23 @@ class RestoreStepsTest {
     void theTargetAloneLetsAMemberStart() throws Exception {
         ScriptedStart start = withData(false);
         start.heartbeat = new HeartbeatReading.Unreadable("503");
+
+        assertInstanceOf(StartStep.Resume.class, start.runARound());
+    }
+
+    // A new URL lacks the records, and those from before a key was added do not count.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTargetWithADescendantAndNoRecordLetsNoMemberStart(boolean rotated) throws Exception {
+        ScriptedStart start = withData(false);
+        start.heartbeat = rotated
+                ? new HeartbeatReading.Unverified("not signed", new HeartbeatStore.Content("", ""))
+                : new HeartbeatReading.Unreadable("503");
+        holds(start, new TargetState.Restorable("later", CLUSTER, RIVAL, Set.of(OLD), 5, 5, END));
+        assertWaits(start, "its timeline later was restored or forced from this member's cluster");
+        assertFalse(start.effects.contains(new StartEffect.MarkSuperseded()));
+
+        start.heartbeat = present(LAST);
 
         assertInstanceOf(StartStep.Resume.class, start.runARound());
     }
