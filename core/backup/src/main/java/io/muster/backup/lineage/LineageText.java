@@ -29,7 +29,17 @@ public record LineageText(BackupLineage lineage) {
                         .map(each -> "\n  " + each.id() + ": " + extent(each) + "; " + relations(each))
                         .collect(Collectors.joining())
                 + "\nWith undelete or verify, --timeline drops nothing. A cluster from \"etcdctl backup restore --timeline NAME\" drops the writes of the others."
-                + " To give up one timeline, run \"etcdctl backup drop --timeline NAME\"";
+                + " To make one the default, run \"etcdctl backup drop --backup-url URL --timeline NAME,...\" with those that it lacks"
+                + (hasSeveralRoots()
+                        ? ". Without a known parent, as in backups of 0.3.0, a timeline may have writes that it is said to lack"
+                        : "");
+    }
+
+    private boolean hasSeveralRoots() {
+        return lineage.timelines().stream()
+                        .filter(each -> each.ancestry().parent().isEmpty())
+                        .count()
+                > 1;
     }
 
     /// Where a timeline ends.
