@@ -115,6 +115,10 @@ public final class FrameKind {
     /// room again. Needs cluster version 5.
     public static final byte MEMORY_REPORT = 62;
 
+    /// A request for log entries that a backup may end at, or its response. Contains 1 byte, which is 1 for a
+    /// response, and pairs of numbers. Only for members that support cluster version 5.
+    public static final byte BACKUP_PROOFS = 63;
+
     /// What one end of a connection states about its process and its use of the connection. Needs cluster
     /// version 5.
     public static final byte INTRODUCTION = 50;

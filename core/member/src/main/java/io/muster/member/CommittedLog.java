@@ -1,8 +1,10 @@
 package io.muster.member;
 
+import io.muster.consensus.Outbox;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Failure;
+import io.muster.member.peer.FrameReceiver;
 import io.muster.member.replica.AppliedState;
 import io.muster.storage.BackupFile;
 import io.muster.storage.LogRecord;
@@ -60,6 +62,17 @@ public final class CommittedLog implements AutoCloseable {
         return parts.keyspace
                 .propose(new Command.Expire())
                 .handle((outcome, fault) -> fault == null && !(outcome instanceof Failure));
+    }
+
+    /// The last applied entry after which a quorum had this member's data.
+    public long confirmedIndex() {
+        return parts.checks.comparison.confirmedIndex();
+    }
+
+    /// Passes on the frames from the backups of the other members, and returns the way to them.
+    public Outbox connect(FrameReceiver receiver) {
+        parts.backupFrames = receiver;
+        return parts.links;
     }
 
     /// Lets the member prune the entries before this one.

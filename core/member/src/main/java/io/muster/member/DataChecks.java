@@ -37,7 +37,7 @@ final class DataChecks implements MeterBinder, AutoCloseable {
     private final RaftEngine engine;
     private final Supplier<Set<Long>> otherHistory;
     private final Scheduler scheduler;
-    private final DivergenceCheck comparison;
+    final DivergenceCheck comparison;
     private final DivergenceCheck v3Comparison;
     private final MemoryScan scan;
 

@@ -9,6 +9,7 @@ import io.muster.member.membership.LearnerSync;
 import io.muster.member.membership.RollCall;
 import io.muster.member.membership.SeenVersions;
 import io.muster.member.membership.VoteWithdrawal;
+import io.muster.member.peer.FrameReceiver;
 import io.muster.member.repair.LogOffer;
 import io.muster.member.repair.RepairFrame;
 import io.muster.member.replica.MemberLinks;
@@ -30,6 +31,7 @@ record MemberFrames(
         VoteWithdrawal withdrawal,
         SeenVersions seenVersions,
         RepairTasks repairs,
+        FrameReceiver backup,
         V3Replica v3) {
     /// @throws IllegalArgumentException when the frame is malformed
     void receive(long from, ByteBuffer frame) {
@@ -58,6 +60,7 @@ record MemberFrames(
                 case FrameKind.ROLL_CALL_PRESENT -> rollCall.answered(from, frame.getLong(), frame.get() == 1);
                 case FrameKind.WITHDRAW_VOTE -> withdrawal.requested();
                 case FrameKind.SEEN_VERSIONS, FrameKind.SEEN_VERSIONS_ARE -> seenVersions.receive(from, kind, frame);
+                case FrameKind.BACKUP_PROOFS -> backup.onFrame(from, frame);
                 case FrameKind.REPAIR -> repairs.received(from, RepairFrame.decode(frame));
                 case FrameKind.LOG_OFFER -> repairs.received(from, LogOffer.decode(frame));
                 case FrameKind.FIRST_START, FrameKind.FIRST_START_IS -> repairs.receivedFirstStart(from, kind, frame);

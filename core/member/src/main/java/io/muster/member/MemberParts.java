@@ -34,6 +34,7 @@ import io.muster.member.membership.MembershipTasks;
 import io.muster.member.membership.SeenVersions;
 import io.muster.member.membership.VersionGuard;
 import io.muster.member.membership.VersionRaiser;
+import io.muster.member.peer.FrameReceiver;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.PeerSettings;
 import io.muster.member.peer.Residence;
@@ -97,6 +98,7 @@ final class MemberParts {
     private final OverdueWork overdue;
     private long ticks;
     volatile @Nullable Supplier<Vitals> vitals;
+    volatile FrameReceiver backupFrames = (_, _) -> {};
 
     /// Connects the parts. Nothing runs or listens before [#start].
     MemberParts(MemberSettings settings, Storage storage, DamageWatch damage, Machine machine, MeterRegistry meters) {
@@ -283,6 +285,7 @@ final class MemberParts {
                                     members.withdrawal,
                                     seenVersions,
                                     repairs,
+                                    (from, frame) -> backupFrames.onFrame(from, frame),
                                     v3)::receive),
                     meters);
         } catch (RuntimeException e) {

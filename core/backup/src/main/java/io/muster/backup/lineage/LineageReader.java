@@ -145,7 +145,8 @@ public final class LineageReader {
         return new BackupLineage(proved);
     }
 
-    private boolean has(TimelineSummary summary, LogPoint point) throws IOException {
+    /// Whether a timeline that was read has an entry, as far as its objects show.
+    public boolean has(TimelineSummary summary, LogPoint point) throws IOException {
         if (!point.isKnown() || point.index() > summary.end()) {
             return false;
         }
@@ -155,15 +156,20 @@ public final class LineageReader {
         Search search = new Search(point, summary.id());
         if (!searched.containsKey(search) && summary.id().branch().isEmpty()) {
             Timeline timeline = new Timeline(store, summary.id(), key);
-            Optional<Changes> object = timeline.changesAfter(point.index() - 1).stream()
-                    .filter(each -> each.first() <= point.index())
-                    .findFirst();
-            searched.put(
-                    search,
-                    object.isPresent()
-                            && timeline.pointIn(object.get(), point.index()).equals(Optional.of(point)));
+            searched.put(search, isIn(timeline, point));
         }
         return searched.getOrDefault(search, false);
+    }
+
+    private static boolean isIn(Timeline timeline, LogPoint point) throws IOException {
+        Optional<Changes> object = timeline.changesAfter(point.index() - 1).stream()
+                .filter(each -> each.first() <= point.index())
+                .findFirst();
+        // The changes up to the oldest snapshot expire.
+        return object.isPresent()
+                ? timeline.pointIn(object.get(), point.index()).equals(Optional.of(point))
+                : timeline.snapshotsAfter(point.index() - 1).stream()
+                        .anyMatch(snapshot -> snapshot.point().equals(point));
     }
 
     private static TimelineSummary summary(Branch branch, Ancestry ancestry) {

@@ -98,6 +98,7 @@ public final class ContinuousBackup implements BackupService.Running {
                 long began = source.nanoTime();
                 long leader = source.member().status().leaderId();
                 boolean done = round();
+                idle();
                 long due = done
                         ? began + source.lagNanos() / 2
                         : source.nanoTime() + Math.min(MAX_RETRY_NANOS, source.lagNanos() / 2);
@@ -106,11 +107,18 @@ public final class ContinuousBackup implements BackupService.Running {
                         && leader == source.member().status().leaderId()
                         && !(done && upkeep.takeNews())) {
                     source.sleep(POLL);
+                    idle();
                 }
             }
             var _ = round();
         } catch (InterruptedException e) {
             // The member does not wait any longer.
+        }
+    }
+
+    private void idle() {
+        if (uploader != null && !stopping) {
+            uploader.idle();
         }
     }
 

@@ -2,10 +2,13 @@ package io.muster.backup.upload;
 
 import io.muster.backup.format.Head;
 import io.muster.backup.format.LogPoint;
+import io.muster.backup.format.Timeline;
 import io.muster.backup.format.TimelineId;
 import io.muster.backup.lineage.Ancestry;
 import io.muster.backup.lineage.BackupLineage;
+import io.muster.backup.lineage.Extents;
 import io.muster.backup.lineage.LineageReader;
+import io.muster.backup.lineage.LogPrefix;
 import io.muster.backup.lineage.TimelineSummary;
 import io.muster.backup.store.ObjectStore;
 import io.muster.backup.upload.BackupHealth.Job;
@@ -26,12 +29,16 @@ final class LineageWatch {
     private static final int ROUNDS_BETWEEN_READS = 4;
     // By then, the member has applied whatever another one has uploaded before the failure.
     private static final int NOTED_FAILURES = 2;
+    // Unless it has just started, and is still catching up.
+    private static final int FAILURES_BETWEEN_NOTES = 16;
 
     private final BackupSource source;
+    private final ObjectStore store;
     private final BackupHealth health;
     private final LineageReader reader;
     private final OwnLog log;
     private final PrunedPoints pruned;
+    private final PeerProofs peers;
     private final OwnAncestry ancestry;
     private Optional<Seat> examined = Optional.empty();
     private boolean recorded;
@@ -47,10 +54,12 @@ final class LineageWatch {
 
     LineageWatch(BackupSource source, ObjectStore store, BackupHealth health) {
         this.source = source;
+        this.store = store;
         this.health = health;
         this.reader = new LineageReader(store, source.settings().key());
         this.log = new OwnLog(source);
         this.pruned = new PrunedPoints(source, log);
+        this.peers = new PeerProofs(source, store, log, pruned);
         this.ancestry = new OwnAncestry(source, store);
     }
 
@@ -73,13 +82,65 @@ final class LineageWatch {
 
     /// Call after a round that has failed. The target may still be readable.
     void afterFailure(Optional<Found> found, boolean last) throws InterruptedException {
-        if (failures++ < NOTED_FAILURES) {
+        if (failures < NOTED_FAILURES || failures % FAILURES_BETWEEN_NOTES == 0) {
             remember(pruned::addFollowing);
         }
+        failures++;
+        remember(peers::askForEarlier);
         recorded = false;
         if (!last && isDue()) {
             examine(found, seatIn(found), false);
         }
+    }
+
+    /// Call before the log is released up to the head of another timeline, which may have left an earlier one.
+    void beforeMove() {
+        recorded = false;
+        remember(pruned::addFollowing);
+    }
+
+    /// Exchanges proofs with the other members. Call often between the rounds.
+    ///
+    /// @param found as for [#afterRound]
+    void betweenRounds(Optional<Found> found) {
+        remember(() -> {
+            if (peers.accept()) {
+                recorded = false;
+                ancestry.searchAgain();
+            }
+            peers.respond(point -> found.isPresent() && isArchived(point, found.get()), failures > 0);
+        });
+    }
+
+    // A timeline that another member writes is in a shared target, where the asking member finds all of this.
+    private boolean isArchived(LogPoint point, Found found) throws IOException {
+        Head head = found.head();
+        if (failures > 0
+                || head.writer() != source.member().id()
+                || !head.point().isKnown()
+                || point.index() > head.index()
+                || log.relationTo(head.point()) != Relation.CONTAINED) {
+            return false;
+        }
+        BackupLineage lineage = reader.read();
+        TimelineId own = found.timeline().id();
+        Extents same = lineage.find(own)
+                .map(timeline -> timeline.ancestry().shares().plus(Extents.of(new LogPrefix(own, head.index()))))
+                .orElse(Extents.NONE);
+        for (TimelineSummary each : lineage.timelines()) {
+            if (same.at(each.id()) >= point.index() && reader.has(each, point) && isUnforked(each.id())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    // The reader may not have listed a delayed object of another log yet.
+    private boolean isUnforked(TimelineId id) throws IOException {
+        return new Timeline(store, id.withBranch(""), source.settings().key())
+                        .branches()
+                        .size()
+                == 1;
     }
 
     /// The first name from this one on to which no record of a deleted timeline applies.
@@ -134,7 +195,12 @@ final class LineageWatch {
                 compareWithoutTimeline();
             } else if (seat.isPresent() && !last) {
                 BackupLineage lineage = reader.read();
-                lineage.find(seat.get().timeline).ifPresent(own -> report(lineage, own, false));
+                Optional<TimelineSummary> own = lineage.find(seat.get().timeline);
+                if (own.isPresent()) {
+                    // So that the proof is there when the next timeline begins.
+                    peers.askAbout(own.get().id(), List.of(own.get()));
+                    report(lineage, own.get(), false);
+                }
             }
             examined = seat;
             health.succeeded(Job.LINEAGE);
@@ -186,10 +252,13 @@ final class LineageWatch {
     }
 
     // Unless the member is sure, the one that uploads has a round to record what only that one can prove.
-    private void report(BackupLineage lineage, TimelineSummary own, boolean sure) {
+    private void report(BackupLineage lineage, TimelineSummary own, boolean sure) throws IOException {
         List<TimelineSummary> rivals = lineage.rivals(own);
-        if (rivals.isEmpty() || sure || suspicious) {
-            health.found(rivals, !lineage.lackedBy(own).isEmpty());
+        List<TimelineSummary> lacked = lineage.lackedBy(own);
+        peers.askAbout(own.id(), lacked);
+        boolean awaited = rivals.stream().allMatch(rival -> peers.isAwaited(own.id(), rival));
+        if (rivals.isEmpty() || (!awaited && (sure || suspicious))) {
+            health.found(rivals, !lacked.isEmpty());
         }
         suspicious = !rivals.isEmpty();
     }
@@ -202,8 +271,8 @@ final class LineageWatch {
     private static void remember(FileWork work) {
         try {
             work.run();
-        } catch (IOException e) {
-            LOG.debug("cannot save the entries at which the backup may end: {}", Reason.of(e));
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("cannot keep the entries at which the backup may end: {}", Reason.of(e));
         }
     }
 }

@@ -65,6 +65,11 @@ final class OwnAncestry {
         return known.plus(new Ancestry(parent(own, shares, lineage), shares, BackupOrigin.NONE, Arrivals.NONE, 0));
     }
 
+    /// Call when the member has learned of more entries.
+    void searchAgain() {
+        shared.clear();
+    }
+
     private long sharedWith(TimelineSummary other, TimelineSummary own, SharedLog log) throws IOException {
         Search search = new Search(own.id(), other.id(), log.limit());
         if (!shared.containsKey(search)) {

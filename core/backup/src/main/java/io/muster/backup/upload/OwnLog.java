@@ -57,9 +57,12 @@ final class OwnLog {
     LogPoint pointOf(AppliedState state) throws IOException {
         applied = Math.max(applied, state.index());
         LogPoint last = new LogPoint(state.index(), state.fingerprint());
-        return last.isKnown() || isDamaged()
-                ? last
-                : searchBack(state.index(), OwnLog::lastBatchOf).orElse(last);
+        return last.isKnown() || isDamaged() ? last : lastBatch(state.index()).orElse(last);
+    }
+
+    /// The last batch up to an applied entry.
+    Optional<LogPoint> lastBatch(long through) throws IOException {
+        return searchBack(through, OwnLog::lastBatchOf);
     }
 
     /// An unknown fingerprint, which only format 1 has, matches any entry.

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Remembers the entries at which a timeline may end, so that the member can still prove that it has them after it has
-/// pruned its log: the last head that it has seen, and the entries that followed when the target began to fail.
+/// pruned its log: the last head that it has seen, the entries that followed when the target began to fail,
+/// and those from [PeerProofs].
 ///
 /// Only the file has them, because the storage deletes that when the log is replaced by another member's, which may be
 /// from another fork. A damaged line matches no entry. For one thread.
@@ -44,6 +45,31 @@ final class PrunedPoints {
         return points;
     }
 
+    /// The index of the first one; the highest possible if there is none.
+    long firstIndex() throws IOException {
+        String text = source.log().read(BackupFile.PROOFS).orElse("");
+        Matcher first = LINE.matcher(text);
+        return first.lookingAt() ? Long.parseLong(first.group(1)) : Long.MAX_VALUE;
+    }
+
+    /// Adds entries that precede an anchor, if the log has that. Returns whether any was new.
+    boolean add(List<LogPoint> earlier, LogPoint anchor) throws IOException {
+        if (!anchor.isKnown() || log.relationTo(anchor) != Relation.CONTAINED) {
+            return false;
+        }
+        NavigableMap<Long, Long> before = read();
+        NavigableMap<Long, Long> points = new TreeMap<>(before);
+        earlier.forEach(point -> points.put(point.index(), point.fingerprint()));
+        while (points.size() > MAX_POINTS) {
+            points.pollLastEntry();
+        }
+        if (points.equals(before)) {
+            return false;
+        }
+        save(points, anchor);
+        return true;
+    }
+
     /// Adds a head that the log contains.
     ///
     /// @param recorded whether the target has all that the earlier points can prove
@@ -58,8 +84,10 @@ final class PrunedPoints {
 
     /// Adds the entries after the last known one, of which the target may have some.
     void addFollowing() throws IOException {
+        // In this order, nothing is added to the points of a log that is replaced meanwhile.
+        long firstIndex = source.log().firstIndex();
         NavigableMap<Long, Long> points = read();
-        long next = points.isEmpty() ? source.log().firstIndex() : points.lastKey() + 1;
+        long next = Math.max(firstIndex, points.isEmpty() ? 0 : points.lastKey() + 1);
         long through = Math.min(source.member().status().index(), next + MAX_FOLLOWING - 1 - points.size());
         Optional<LogPoint> last = Optional.empty();
         while (next <= through && next >= source.log().firstIndex()) {

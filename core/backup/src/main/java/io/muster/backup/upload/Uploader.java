@@ -42,6 +42,7 @@ final class Uploader {
     private Optional<Found> continued = Optional.empty();
     // Present while this member has uploaded nothing after that head.
     private Optional<Head> written = Optional.empty();
+    private Optional<TimelineId> kept = Optional.empty();
     private List<LogPoint> compared = List.of();
     private long markedTerm;
     private int roundsUntilSearch;
@@ -88,6 +89,11 @@ final class Uploader {
         lineage.afterRound(continued, last);
         interrupted = !done;
         return done;
+    }
+
+    /// Call often between the rounds.
+    void idle() {
+        lineage.betweenRounds(continued);
     }
 
     // While this timeline is in use, the others are rarely read: a member that stepped in may have begun a later one.
@@ -349,6 +355,10 @@ final class Uploader {
     }
 
     private void keepFrom(Timeline timeline, Head head) {
+        if (timeline.id().number() > 1 && !kept.equals(Optional.of(timeline.id()))) {
+            lineage.beforeMove();
+        }
+        kept = Optional.of(timeline.id());
         upkeep.saw(timeline, head);
         folders.saw(head);
         source.log().keepFrom(head.index());

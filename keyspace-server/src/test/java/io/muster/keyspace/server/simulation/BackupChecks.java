@@ -55,7 +55,8 @@ record BackupChecks(World world, SimulatedBackups backups) {
     /// For the only running cluster, after the last fault.
     void checkCluster(SimulatedHistory history) {
         // The first cluster version has no backup.
-        if (members(history).stream().anyMatch(member -> member.member().history() == 0)) {
+        if (members(history).isEmpty()
+                || members(history).stream().anyMatch(member -> member.member().history() == 0)) {
             return;
         }
         pass(backups.settings().maxLag());
@@ -86,11 +87,21 @@ record BackupChecks(World world, SimulatedBackups backups) {
                     "a member does not report that it lacks " + backups.tree().describe(lacking),
                     history,
                     () -> conflicts(history).size() == members(history).size());
-        } else if (backups.ledger().isUndisputed(state, world)) {
+        } else if (backups.ledger().isUndisputed(state, world) && isProvable(history)) {
             world.coverage().count(Item.NO_LACK);
-            await("a member reports writes that it does not lack", history, () -> conflicts(history)
-                    .isEmpty());
+            if (!backups.ledger().firstGaps().isEmpty()) {
+                world.coverage().count(Item.PROVED_GAP);
+            }
+            // Members hold back a report while they ask each other, so a quiet doctor alone proves nothing.
+            await(
+                    "a member reports writes that it does not lack, or the default restore refuses",
+                    history,
+                    () -> !isProvable(history) || (conflicts(history).isEmpty() && restoresWritesOf(history)));
         }
+    }
+
+    private boolean isProvable(SimulatedHistory history) {
+        return new AvailableProofs(history, cluster(history), world.backups().orElseThrow()).suffice(backups);
     }
 
     // The operator drops what the members name, until they are content and a restore agrees.
@@ -101,8 +112,13 @@ record BackupChecks(World world, SimulatedBackups backups) {
                 return;
             }
             if (conflicts(history).isEmpty()) {
-                await("no member reports that a restore lacks its writes", history, () -> !conflicts(history)
-                        .isEmpty());
+                await(
+                        "no member reports that a restore lacks its writes",
+                        history,
+                        () -> !conflicts(history).isEmpty() || restoresWritesOf(history));
+            }
+            if (conflicts(history).isEmpty()) {
+                return;
             }
             try {
                 String timelines = conflicts(history).getFirst().remedy().replaceFirst(".* --timeline ", "");
@@ -157,7 +173,14 @@ record BackupChecks(World world, SimulatedBackups backups) {
         }
     }
 
+    // Those that use this target.
     private List<SimulatedMember> members(SimulatedHistory history) {
+        return cluster(history).stream()
+                .filter(member -> world.backups().orElseThrow().targetOf(member) == backups)
+                .toList();
+    }
+
+    private List<SimulatedMember> cluster(SimulatedHistory history) {
         return world.members().stream()
                 .filter(member -> member.isRunning() && member.history() == history && !history.isRemoved(member.id()))
                 .toList();

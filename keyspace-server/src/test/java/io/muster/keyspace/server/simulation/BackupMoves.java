@@ -7,7 +7,11 @@ import java.util.random.RandomGenerator;
 
 /// The faults of a backup target, and the disasters after which an operator needs it.
 final class BackupMoves {
+    static final int WRITE_ONCE = 1;
+    static final int DIRECTORIES = 2;
+
     private static final int IMAGES = 2;
+    private static final List<Kind> ENDS = List.of(Kind.KILL, Kind.POWER, Kind.STOP);
 
     private BackupMoves() {}
 
@@ -16,7 +20,7 @@ final class BackupMoves {
         List<Move> moves = new ArrayList<>();
         boolean writeOnce = random.nextInt(8) == 0;
         int retention = writeOnce || random.nextInt(6) == 0 ? 0 : 2_000 + random.nextInt(8_000);
-        moves.add(Move.of(0, Kind.TARGET, 1_000 + random.nextInt(2_000), retention, writeOnce ? 1 : 0));
+        moves.add(Move.of(0, Kind.TARGET, 1_000 + random.nextInt(2_000), retention, writeOnce ? WRITE_ONCE : 0));
         for (int i = random.nextInt(3) == 0 ? 0 : 1 + random.nextInt(3); i > 0; i--) {
             long at = random.nextInt(millis);
             int length = 500 + random.nextInt(10_000);
@@ -35,6 +39,43 @@ final class BackupMoves {
             }
         }
         moves.add(Move.of(2_000L + random.nextInt(millis), Kind.CHECK_BACKUP));
+        return moves;
+    }
+
+    /// Members miss so much in turn that they need a snapshot. Each has its own directory, or the target is down.
+    static List<Move> catchUps(RandomGenerator random, int members) {
+        List<Move> moves = new ArrayList<>();
+        boolean separate = random.nextInt(3) != 0;
+        int retention = random.nextInt(4) == 0 ? 5_000 + random.nextInt(20_000) : 0;
+        moves.add(Move.of(0, Kind.TARGET, 1_000 + random.nextInt(1_000), retention, separate ? DIRECTORIES : 0));
+        // The cluster may then lack writes in the directory of a member that has caught up from it.
+        boolean fromImages = separate && random.nextInt(4) == 0;
+        long at = 6_000L + random.nextInt(4_000);
+        if (fromImages) {
+            moves.add(Move.of(at, Kind.IMAGE_ALL, 0));
+            at += random.nextInt(3_000);
+            moves.add(Move.of(at, Kind.LOSE_ALL));
+            moves.add(Move.of(at, Kind.BOOT_IMAGES, 0, 1));
+        } else if (!separate) {
+            moves.add(Move.of(at - random.nextInt(1_000), Kind.TARGET_DOWN));
+        }
+        for (int i = 0, count = 1 + random.nextInt(4); i < count; i++) {
+            int id = fromImages && i == 0 ? 1 : 1 + random.nextInt(members);
+            boolean isolated = random.nextInt(4) == 0 && !(fromImages && i == 0);
+            moves.add(isolated ? Move.of(at, Kind.ISOLATE, id, 0) : Move.of(at, ENDS.get(random.nextInt(3)), id));
+            for (int writes = 0; writes < 100; writes++) {
+                moves.add(Move.of(at + 2_500 + 15L * writes, Kind.WRITE, Move.LEADER, writes % 6, 8, 0));
+            }
+            at += 4_500;
+            moves.add(isolated ? Move.of(at, Kind.HEAL) : Move.of(at, Kind.START, id));
+            at += 500 + random.nextInt(6_000);
+            if (random.nextInt(3) == 0) {
+                moves.add(Move.of(at - 400, Kind.STOP, Move.LEADER));
+                for (int each = 1; each <= members; each++) {
+                    moves.add(Move.of(at - 200, Kind.START, each));
+                }
+            }
+        }
         return moves;
     }
 

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.server.simulation.Coverage.Item;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +33,50 @@ class BackupScheduleTest {
         assertNull(result.violation(), () -> String.join("\n", result.story()));
         assertTrue(result.coverage().of(expected) > 0, result.coverage()::toString);
         assertEquals(1, result.coverage().of(Item.BACKUP_LAG));
+    }
+
+    @Test
+    void aMemberWithItsOwnDirectoryProvesItsEarlierTimelineAfterASnapshot() {
+        Simulation.Result result =
+                run("members 3; 0 target 1000 0 2; 5000 write 0 0 8 0; 7000 kill 1" + missedWrites(1, 7_000));
+
+        assertNull(result.violation(), () -> String.join("\n", result.story()));
+        assertEquals(1, result.coverage().of(Item.PROVED_GAP));
+        assertEquals(0, result.coverage().of(Item.DROPPED_TIMELINE));
+    }
+
+    @Test
+    void aSnapshotFromAClusterOnOldDisksProvesNothing() {
+        Simulation.Result result = run("members 3; 0 target 1000 0 2; 6000 image-all 0; 6500 write 0 0 8 0;"
+                + " 8000 lose-all; 8000 boot-images 0 1" + missedWrites(1, 12_000));
+
+        assertNull(result.violation(), () -> String.join("\n", result.story()));
+        assertEquals(3, result.coverage().of(Item.REPORTED_LACK));
+    }
+
+    @Test
+    void proofsOutlastAnOutageInWhichEveryMemberGetsASnapshot() {
+        StringBuilder schedule =
+                new StringBuilder("members 3; 0 target 1000 0 0; 3000 write 0 0 8 0; 5000 target-down");
+        for (int id = 1; id <= 3; id++) {
+            int at = 14_000 * id - 7_000;
+            schedule.append("; %d kill %d".formatted(at, id)).append(missedWrites(id, at));
+            schedule.append("; %d write 0 0 8 0; %d check-backup".formatted(at + 6_000, at + 13_000));
+        }
+
+        Simulation.Result result = run(schedule.toString());
+
+        assertNull(result.violation(), () -> String.join("\n", result.story()));
+        assertTrue(result.story().stream().anyMatch(line -> line.contains("-2/snapshots/")));
+        assertEquals(0, result.coverage().of(Item.DROPPED_TIMELINE));
+    }
+
+    // So many that the member needs a snapshot when it starts, five seconds later.
+    private static String missedWrites(int member, int millis) {
+        return IntStream.range(0, 100)
+                        .mapToObj(i -> "; %d write 0 1 8 0".formatted(millis + 3_000 + 15 * i))
+                        .collect(Collectors.joining())
+                + "; %d start %d".formatted(millis + 5_000, member);
     }
 
     @Test

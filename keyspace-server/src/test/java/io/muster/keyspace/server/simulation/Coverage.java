@@ -46,6 +46,7 @@ final class Coverage {
         BACKUP_LAG("lags measured"),
         REPORTED_LACK("clusters that report lacking writes"),
         NO_LACK("that must not"),
+        PROVED_GAP("of those with a gap"),
         TOTAL_LOSS("total losses"),
         OPERATOR_RESTORE("restores"),
         EMPTY_START("empty starts"),

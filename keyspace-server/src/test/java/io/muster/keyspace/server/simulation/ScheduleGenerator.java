@@ -119,7 +119,7 @@ final class ScheduleGenerator {
         moves.addAll(TotalLossMoves.generate(random, members));
     }
 
-    /// A schedule whose members back up. Two of three have disasters, and the others have all usual faults.
+    /// A schedule whose members back up. It has all usual faults, members that fall behind, or most often disasters.
     ///
     /// @param members as for [#generate]
     static Schedule withBackups(long seed, int members) {
@@ -128,10 +128,19 @@ final class ScheduleGenerator {
         if (seed % 3 == 0) {
             generator.fill();
             generator.moves.addAll(BackupMoves.outages(generator.random, generator.members, MILLIS_MAX));
+        } else if (seed % 9 == 1 && generator.members >= 3) {
+            generator.catchUps();
         } else {
             generator.disasters();
         }
         return new Schedule(seed, generator.members, generator.moves);
+    }
+
+    private void catchUps() {
+        for (int i = 10 + random.nextInt(60); i > 0; i--) {
+            moves.add(operation(500 + random.nextInt(random.nextBoolean() ? 12_000 : 30_000)));
+        }
+        moves.addAll(BackupMoves.catchUps(random, members));
     }
 
     // Images are taken of the initial members' sound disks, and v3 watchers stay at the first site.

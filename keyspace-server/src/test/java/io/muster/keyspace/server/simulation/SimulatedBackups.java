@@ -15,7 +15,10 @@ import io.muster.storage.BackupFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /// The backup target of a schedule, into which all members upload with the code of production.
@@ -23,18 +26,47 @@ final class SimulatedBackups {
     private static final long RANDOM_PART = 1L << 40;
 
     private final BackupSettings settings;
-    private final WriteTree tree = new WriteTree();
+    private final World world;
+    private final WriteTree tree;
     private final WriteLedger ledger;
     private final SimulatedTarget target;
+    private final Map<Long, SimulatedBackups> directories = new TreeMap<>();
+    private boolean separate;
 
     /// @param retention zero keeps everything
     /// @param restoreAfter zero without the automatic restore
     SimulatedBackups(World world, Duration lag, Duration retention, Duration restoreAfter) {
-        this.settings = new BackupSettings(
-                BackupUrl.parse("s3://simulated"), Optional.empty(), lag, retention, restoreAfter, 0);
-        this.ledger = new WriteLedger(world, tree);
-        this.target = new SimulatedTarget(world.timeline(), world.random(RANDOM_PART), ledger);
+        this(
+                world,
+                new BackupSettings(
+                        BackupUrl.parse("s3://simulated"), Optional.empty(), lag, retention, restoreAfter, 0),
+                new WriteTree(),
+                0);
         tree.add(world);
+    }
+
+    private SimulatedBackups(World world, BackupSettings settings, WriteTree tree, long machine) {
+        this.world = world;
+        this.settings = settings;
+        this.tree = tree;
+        this.ledger = new WriteLedger(world, tree);
+        this.target = new SimulatedTarget(world.timeline(), world.random(RANDOM_PART + machine), ledger);
+    }
+
+    /// Gives each machine a target of its own, like a local directory. The faults of the target do not apply to those.
+    void separate() {
+        separate = true;
+    }
+
+    SimulatedBackups targetOf(SimulatedMember member) {
+        return separate
+                ? directories.computeIfAbsent(
+                        member.machine(), machine -> new SimulatedBackups(world, settings, tree, machine))
+                : this;
+    }
+
+    List<SimulatedBackups> targets() {
+        return separate ? List.copyOf(directories.values()) : List.of(this);
     }
 
     /// The program's use of a store and of threads, in a simulated process.

@@ -229,7 +229,8 @@ final class SimulatedMember {
             Member member = Member.startRepairable(settings(forced), machine, new CompositeMeterRegistry());
             LogProbe log = MemberProbe.logOf(member);
             data.record().begins(log);
-            running = new Running(member, log, world.backups().map(all -> all.start(this, member, this::now)));
+            running = new Running(
+                    member, log, world.backups().map(all -> all.targetOf(this).start(this, member, this::now)));
             var _ = member.gone().thenRun(() -> world.timeline().after(0, () -> leave(started)));
             var _ = member.needsRepair()
                     .thenAccept(need -> world.timeline().after(0, () -> stopForRepair(started, machine, need)));

@@ -35,8 +35,10 @@ final class Sites {
             var backups = new SimulatedBackups(
                     world, Duration.ofMillis(move.number(0)), Duration.ofMillis(move.number(1)), Duration.ZERO);
             world.useBackups(backups);
-            if (move.number(2) == 1) {
+            if (move.number(2) == BackupMoves.WRITE_ONCE) {
                 backups.target().makeWriteOnce();
+            } else if (move.number(2) == BackupMoves.DIRECTORIES) {
+                backups.separate();
             }
         }
         return current;
@@ -111,7 +113,14 @@ final class Sites {
     }
 
     void checkBackup() {
-        current.world().backups().ifPresent(backups -> new BackupChecks(current.world(), backups).checkDefault());
+        checks().forEach(BackupChecks::checkDefault);
+    }
+
+    private List<BackupChecks> checks() {
+        return current.world().backups().stream()
+                .flatMap(backups -> backups.targets().stream())
+                .map(target -> new BackupChecks(current.world(), target))
+                .toList();
     }
 
     /// Ends a schedule: the present site must recover and back up, without the others.
@@ -125,7 +134,7 @@ final class Sites {
             return false;
         }
         SimulatedHistory kept = new Recovery(world, current.operator()).run();
-        world.backups().ifPresent(backups -> new BackupChecks(world, backups).checkCluster(kept));
+        checks().forEach(checks -> checks.checkCluster(kept));
         return true;
     }
 }

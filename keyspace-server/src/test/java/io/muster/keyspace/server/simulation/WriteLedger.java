@@ -3,8 +3,11 @@ package io.muster.keyspace.server.simulation;
 import io.muster.backup.format.BackupObject;
 import io.muster.keyspace.server.simulation.Coverage.Item;
 import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -18,6 +21,8 @@ final class WriteLedger {
     private final WriteTree tree;
     private final NavigableMap<String, Content> objects = new TreeMap<>();
     private final Map<SimulatedHistory, String> uploaders = new HashMap<>();
+    private final Map<SimulatedHistory, Long> firstGaps = new HashMap<>();
+    private final Map<String, SimulatedHistory> begun = new TreeMap<>();
     private final Map<World, BitSet> choices = new HashMap<>();
     private final Set<String> folders = new HashSet<>();
     private final Set<String> droppedFolders = new HashSet<>();
@@ -32,6 +37,13 @@ final class WriteLedger {
     record Content(@Nullable SimulatedHistory history, long first, long last, BitSet writes) {
         static final Content NONE = new Content(null, 0, 0, new BitSet());
     }
+
+    /// The entries that a folder has now.
+    ///
+    /// @param history the first that has written to it
+    /// @param start the index of its oldest snapshot; the highest possible without one
+    /// @param end 0 without snapshots and changes
+    record Folder(String name, SimulatedHistory history, long start, long end) {}
 
     WriteLedger(World world, WriteTree tree) {
         this.world = world;
@@ -61,13 +73,19 @@ final class WriteLedger {
     }
 
     void stored(String name, Content content) {
-        if (content.history() != null
-                && name.matches(".*/(heads|snapshots|changes)/.*|.*/head")
-                && !uploaders
-                        .computeIfAbsent(content.history(), _ -> folderOf(name))
-                        .equals(folderOf(name))) {
-            // Its log may no longer reach back to the end of its first timeline.
-            mayLackProof();
+        SimulatedHistory history = content.history();
+        if (history != null && name.matches(".*/(heads|snapshots|changes)/.*|.*/head")) {
+            begun.putIfAbsent(folderOf(name), history);
+            String first = uploaders.computeIfAbsent(history, _ -> folderOf(name));
+            if (!first.equals(folderOf(name))) {
+                if (Collections.frequency(uploaders.values(), first) > 1) {
+                    // The end of that folder may be an entry of another fork.
+                    mayLackProof();
+                }
+                firstGaps.putIfAbsent(
+                        history,
+                        Math.max(span(first, history).end(), history.origin().index() + 1));
+            }
         }
         if (content.last() > 0) {
             world.tell("the target has " + name + " of " + content.history());
@@ -142,7 +160,32 @@ final class WriteLedger {
         provable = false;
     }
 
-    /// Whether a state provably has all that was ever uploaded, except for what its own site began without.
+    /// For each history that has uploaded into several folders, an entry at or before the end of each.
+    Map<SimulatedHistory, Long> firstGaps() {
+        return firstGaps;
+    }
+
+    /// All folders that were ever begun.
+    List<Folder> spans() {
+        return begun.entrySet().stream()
+                .map(each -> span(each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    private Folder span(String folder, SimulatedHistory history) {
+        Collection<Content> contents = within(folder).values();
+        return new Folder(
+                folder,
+                history,
+                contents.stream()
+                        .filter(each -> each.first() == 0)
+                        .mapToLong(Content::last)
+                        .min()
+                        .orElse(Long.MAX_VALUE),
+                contents.stream().mapToLong(Content::last).max().orElse(0));
+    }
+
+    /// Whether a state has all that was ever uploaded, except for what its own site began without.
     boolean isUndisputed(WriteNode state, World site) {
         BitSet others = everHeld();
         others.or(announced);
@@ -163,6 +206,7 @@ final class WriteLedger {
     /// Whether only one history has uploaded, into one folder with a snapshot and all changes after it.
     boolean isUnbroken() {
         return provable
+                && firstGaps.isEmpty()
                 && uploaders.size() == 1
                 && objects.entrySet().stream()
                         .filter(each -> each.getValue().first() == 0)

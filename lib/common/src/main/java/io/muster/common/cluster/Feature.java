@@ -36,6 +36,7 @@ public enum Feature {
     // These concern only one link, so they follow the version that its peer announces, not the cluster's.
     ANNOUNCED_PAUSES(4),
     APPLY_DELAY_REPORTS(4),
+    BACKUP_PROOFS(5),
     FIRST_START(5),
     KEEPALIVE_RELAY(4),
     LINK_PINGS(4),
