@@ -66,7 +66,7 @@ public final class CommittedLog implements AutoCloseable {
 
     /// The last applied entry after which a quorum had this member's data.
     public long confirmedIndex() {
-        return parts.checks.comparison.confirmedIndex();
+        return parts.checks.confirmedIndex();
     }
 
     /// Passes on the frames from the backups of the other members, and returns the way to them.

@@ -37,7 +37,7 @@ final class DataChecks implements MeterBinder, AutoCloseable {
     private final RaftEngine engine;
     private final Supplier<Set<Long>> otherHistory;
     private final Scheduler scheduler;
-    final DivergenceCheck comparison;
+    private final DivergenceCheck comparison;
     private final DivergenceCheck v3Comparison;
     private final MemoryScan scan;
 
@@ -101,6 +101,11 @@ final class DataChecks implements MeterBinder, AutoCloseable {
     void received(long from, ByteBuffer frame) {
         v3Comparison.received(from, frame.duplicate());
         comparison.received(from, frame);
+    }
+
+    /// The last entry at which a quorum had both stores. Forks that wrote only v3 keys have equal v2 digests.
+    long confirmedIndex() {
+        return v3Comparison.confirmedUpTo(comparison.confirmedIndex());
     }
 
     Divergence divergence() {

@@ -124,6 +124,11 @@ public final class DivergenceCheck {
         return confirmedIndex;
     }
 
+    /// Like [#confirmedIndex], up to an applied entry. Later entries count if the store has recorded none.
+    public synchronized long confirmedUpTo(long index) {
+        return confirmedIndex >= digests.lastIndex() ? index : Math.min(index, confirmedIndex);
+    }
+
     /// Completes when a quorum first has this member's digest.
     public CompletableFuture<Void> confirmed() {
         return confirmed;

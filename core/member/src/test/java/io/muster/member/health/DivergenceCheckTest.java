@@ -97,6 +97,21 @@ class DivergenceCheckTest {
     }
 
     @Test
+    void laterEntriesCountAsConfirmedOnlyOnceTheLastDigestIs() {
+        start(3);
+        DivergenceCheck check = peer(1).check;
+        pass(1);
+        assertEquals(200, check.confirmedUpTo(200));
+
+        peers.values().forEach(peer -> peer.advance(5));
+        assertEquals(100, check.confirmedUpTo(200));
+        assertEquals(90, check.confirmedUpTo(90));
+
+        pass(7);
+        assertEquals(200, check.confirmedUpTo(200));
+    }
+
+    @Test
     void learnerDoesNotBreakTie() {
         start(3);
         voters.remove(3L);
