@@ -11,10 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.security.GeneralSecurityException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -35,6 +37,8 @@ public final class SupersessionRecords {
     private final ObjectStore store;
     private final Optional<BackupKey> key;
     private final Map<String, Supersession> verified = new HashMap<>();
+    // The copies for members without the key, which need not be read again.
+    private final Set<String> unsigned = new HashSet<>();
 
     public SupersessionRecords(ObjectStore store, Optional<BackupKey> key) {
         this.store = store;
@@ -50,7 +54,7 @@ public final class SupersessionRecords {
             }
         });
         for (String name : names) {
-            if (!verified.containsKey(name)) {
+            if (!verified.containsKey(name) && !unsigned.contains(name)) {
                 read(name).ifPresent(record -> verified.put(name, record));
             }
         }
@@ -84,6 +88,9 @@ public final class SupersessionRecords {
             return Optional.empty();
         }
         if (!nameOf(bytes.toByteArray()).equals(name)) {
+            if (hashOf(bytes.toByteArray()).equals(name)) {
+                unsigned.add(name);
+            }
             return Optional.empty();
         }
         Matcher fields = TEXT.matcher(bytes.toString(StandardCharsets.UTF_8));
@@ -94,9 +101,13 @@ public final class SupersessionRecords {
                 Long.parseUnsignedLong(fields.group(1), 16), Long.parseUnsignedLong(fields.group(2), 16)));
     }
 
+    private static String hashOf(byte[] text) {
+        return HexFormat.of().formatHex(Digests.sha256().digest(text));
+    }
+
     private String nameOf(byte[] text) {
         if (key.isEmpty()) {
-            return HexFormat.of().formatHex(Digests.sha256().digest(text));
+            return hashOf(text);
         }
         try {
             Mac mac = Mac.getInstance("HmacSHA256");

@@ -25,6 +25,7 @@ import io.muster.storage.StagingDir;
 import io.muster.storage.UnusableDataDir;
 import io.muster.testing.OldData;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,6 +107,25 @@ class BoundedTargetTest {
         target("encrypted", key()).supersede(record);
 
         assertEquals(List.of(record), target("encrypted", Optional.empty()).superseded());
+    }
+
+    @Test
+    void theRecordsOfASuccessionAreReadOnlyOnce() throws Exception {
+        var record = new Supersession(HISTORY, 2);
+        target("encrypted", key()).supersede(record);
+        var reads = new AtomicInteger();
+        try (ObjectStore store = ObjectStore.open(settings("encrypted", key()).url(), DiskReserve.NONE)) {
+            var counting = (ObjectStore) Proxy.newProxyInstance(
+                    ObjectStore.class.getClassLoader(), new Class<?>[] {ObjectStore.class}, (_, method, arguments) -> {
+                        reads.addAndGet(method.getName().equals("get") ? 1 : 0);
+                        return method.invoke(store, arguments);
+                    });
+            var records = new SupersessionRecords(counting, key());
+
+            assertEquals(List.of(record), records.all());
+            assertEquals(List.of(record), records.all());
+        }
+        assertEquals(2, reads.get());
     }
 
     @Test
