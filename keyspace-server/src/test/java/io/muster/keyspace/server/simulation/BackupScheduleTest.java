@@ -46,6 +46,16 @@ class BackupScheduleTest {
     }
 
     @Test
+    void aProofArrivesWhileTheV3StoreIsIdle() {
+        Simulation.Result result = run("members 3; 0 target 1000 0 2; 4000 call 1 1; 4100 call 1 2; 4200 call 1 3;"
+                + " 4300 call 1 4; 5000 write 0 0 8 0; 7000 kill 1" + missedWrites(1, 7_000));
+
+        assertNull(result.violation(), () -> String.join("\n", result.story()));
+        assertEquals(1, result.coverage().of(Item.PROVED_GAP));
+        assertEquals(0, result.coverage().of(Item.DROPPED_TIMELINE));
+    }
+
+    @Test
     void aSnapshotFromAClusterOnOldDisksProvesNothing() {
         Simulation.Result result = run("members 3; 0 target 1000 0 2; 6000 image-all 0; 6500 write 0 0 8 0;"
                 + " 8000 lose-all; 8000 boot-images 0 1" + missedWrites(1, 12_000));
