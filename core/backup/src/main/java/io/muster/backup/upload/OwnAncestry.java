@@ -48,7 +48,7 @@ final class OwnAncestry {
     /// The member's timeline with those facts.
     ///
     /// @param proved up to this index, the timeline is known to be the member's log. Later changes may be
-    // another's.
+    ///     another's.
     TimelineSummary extend(TimelineSummary own, long proved, BackupLineage lineage, SharedLog log) throws IOException {
         BackupOrigin origin = origin(own, lineage);
         TimelineSummary known =
