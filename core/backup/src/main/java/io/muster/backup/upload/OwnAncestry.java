@@ -33,12 +33,15 @@ final class OwnAncestry {
 
     private final BackupSource source;
     private final ObjectStore store;
-    private final Map<Search, Long> shared = new HashMap<>();
+    private final Map<Search, Match> shared = new HashMap<>();
     private final Map<TimelineId, OptionalLong> stamped = new HashMap<>();
     private boolean warned;
 
     // A search is worth repeating only from another timeline, or with other means.
     private record Search(TimelineId own, TimelineId other, long limit) {}
+
+    /// @param end that of the other timeline at the time of the search
+    private record Match(long index, long end) {}
 
     OwnAncestry(BackupSource source, ObjectStore store) {
         this.source = source;
@@ -72,12 +75,13 @@ final class OwnAncestry {
 
     private long sharedWith(TimelineSummary other, TimelineSummary own, SharedLog log) throws IOException {
         Search search = new Search(own.id(), other.id(), log.limit());
-        if (!shared.containsKey(search)) {
-            shared.put(search, log.search(open(other)));
+        Match match = shared.get(search);
+        // A delayed upload may add entries of this log. In format 1, only their content shows that.
+        if (match == null || (match.end != other.end() && !other.tip().isKnown())) {
+            match = new Match(Math.max(match == null ? 0 : match.index, log.search(open(other))), other.end());
+            shared.put(search, match);
         }
-        return Math.max(
-                shared.getOrDefault(search, 0L),
-                log.hasTipOf(other) ? other.tip().index() : 0);
+        return Math.max(match.index, log.hasTipOf(other) ? other.tip().index() : 0);
     }
 
     private static Optional<TimelineId> parent(TimelineSummary own, Extents shares, BackupLineage lineage) {
