@@ -35,8 +35,10 @@
     <module>lib/http</module>
     <module>core/storage</module>
     <module>core/consensus</module>
+    <module>core/cluster</module>
     <module>core/member</module>
     <module>core/api</module>
+    <module>core/bootstrap</module>
     <module>core/offline</module>
     <module>core/backup</module>
     <module>keyspace-server</module>
@@ -260,6 +262,11 @@
       </dependency>
       <dependency>
         <groupId>io.muster</groupId>
+        <artifactId>cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
         <artifactId>member</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -273,6 +280,11 @@
       <dependency>
         <groupId>io.muster</groupId>
         <artifactId>backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>bootstrap</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
+      <artifactId>bootstrap</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
       <artifactId>offline</artifactId>
     </dependency>
     <dependency>

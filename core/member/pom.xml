@@ -26,7 +26,7 @@
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>http</artifactId>
+      <artifactId>cluster</artifactId>
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
