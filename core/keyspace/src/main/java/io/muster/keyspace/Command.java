@@ -4,6 +4,7 @@ import io.muster.common.cluster.Feature;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.membership.Admission;
+import io.muster.keyspace.membership.ClientChange;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.ClusterRecord;
@@ -42,6 +43,7 @@ public sealed interface Command
                 Command.Retire,
                 Command.SetTokenCredential,
                 Command.RevokeCertificates,
+                Command.ChangeClients,
                 Command.V3 {
     /// The cluster version that a member must support to apply this command.
     default int clusterVersion() {
@@ -260,6 +262,14 @@ public sealed interface Command
         @Override
         public int clusterVersion() {
             return Feature.REVOCATION.version();
+        }
+    }
+
+    /// Changes [ClusterRecord#clients]. This command takes no index and creates no event.
+    record ChangeClients(ClientChange change) implements Command {
+        @Override
+        public int clusterVersion() {
+            return Feature.CLIENT_RECORD.version();
         }
     }
 

@@ -15,6 +15,7 @@ import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.membership.Admission;
+import io.muster.keyspace.membership.ClientChange;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
@@ -249,6 +250,11 @@ public final class Member implements MemberView, AutoCloseable {
     @Override
     public CompletableFuture<CommandOutcome> revokeCertificates(String name) {
         return parts.keyspace.propose(new Command.RevokeCertificates(name));
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> change(ClientChange change) {
+        return parts.keyspace.propose(new Command.ChangeClients(change));
     }
 
     /// Whether a linearizable request to [#keyspace] has succeeded since the start.

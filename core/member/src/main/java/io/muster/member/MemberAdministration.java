@@ -3,6 +3,7 @@ package io.muster.member;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.membership.Admission;
+import io.muster.keyspace.membership.ClientChange;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.member.cluster.FirstStartVerdict;
 import io.muster.member.cluster.LeaveProtocol.LeaveOrder;
@@ -45,6 +46,9 @@ public interface MemberAdministration extends MemberStatus {
 
     /// Revokes the client certificates with this name. Completes once this member has applied that.
     CompletableFuture<CommandOutcome> revokeCertificates(String name);
+
+    /// Changes the cluster's record of its clients. Completes once this member has applied that.
+    CompletableFuture<CommandOutcome> change(ClientChange change);
 
     /// Runs a request, which must not block, once this member has been up to date since its start.
     CompletableFuture<CommandOutcome> onceCaughtUp(Supplier<CompletableFuture<CommandOutcome>> request);

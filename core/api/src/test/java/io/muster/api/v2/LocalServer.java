@@ -23,6 +23,7 @@ import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.fixture.ManualClock;
 import io.muster.keyspace.membership.Admission;
+import io.muster.keyspace.membership.ClientChange;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
@@ -272,6 +273,11 @@ public final class LocalServer implements AutoCloseable, MemberView {
     @Override
     public CompletableFuture<CommandOutcome> revokeCertificates(String name) {
         throw new UnsupportedOperationException("this server has no cluster secret");
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> change(ClientChange change) {
+        throw new UnsupportedOperationException("this server has no cluster record");
     }
 
     @Override

@@ -27,7 +27,8 @@ public record ClusterRecord(
         ClusterMode mode,
         MemberPlan plan,
         String tokenCredential,
-        Revocations revocations) {
+        Revocations revocations,
+        ClientRecord clients) {
     /// The `restoredIndex` of a restored store that has not applied an entry yet.
     public static final long RESTORE_PENDING = -1;
 
@@ -39,7 +40,7 @@ public record ClusterRecord(
 
     public static final ClusterRecord INITIAL = new ClusterRecord(FIRST_VERSION, byId(Map.of()), 0, 0);
 
-    /// A record without the facts of cluster version 4.
+    /// A record without the facts of cluster version 4 and later.
     public ClusterRecord(int version, PSortedMap<Long, Integer> supported, long historyId, long restoredIndex) {
         this(
                 version,
@@ -50,7 +51,8 @@ public record ClusterRecord(
                 ClusterMode.UNSET,
                 MemberPlan.NONE,
                 "",
-                Revocations.NONE);
+                Revocations.NONE,
+                ClientRecord.NONE);
     }
 
     /// Sorts by member ID, so that equal maps have equal encodings.
@@ -70,41 +72,66 @@ public record ClusterRecord(
                 mode,
                 plan,
                 tokenCredential,
-                revocations);
+                revocations,
+                clients);
     }
 
     public ClusterRecord withRepair(RepairGrant grant) {
         return new ClusterRecord(
-                version, supported, historyId, restoredIndex, grant, mode, plan, tokenCredential, revocations);
+                version, supported, historyId, restoredIndex, grant, mode, plan, tokenCredential, revocations, clients);
     }
 
     public ClusterRecord withMode(ClusterMode other) {
         return new ClusterRecord(
-                version, supported, historyId, restoredIndex, repair, other, plan, tokenCredential, revocations);
+                version,
+                supported,
+                historyId,
+                restoredIndex,
+                repair,
+                other,
+                plan,
+                tokenCredential,
+                revocations,
+                clients);
     }
 
     public ClusterRecord withPlan(MemberPlan other) {
         return new ClusterRecord(
-                version, supported, historyId, restoredIndex, repair, mode, other, tokenCredential, revocations);
+                version,
+                supported,
+                historyId,
+                restoredIndex,
+                repair,
+                mode,
+                other,
+                tokenCredential,
+                revocations,
+                clients);
     }
 
     public ClusterRecord withTokenCredential(String other) {
-        return new ClusterRecord(version, supported, historyId, restoredIndex, repair, mode, plan, other, revocations);
+        return new ClusterRecord(
+                version, supported, historyId, restoredIndex, repair, mode, plan, other, revocations, clients);
     }
 
     public ClusterRecord withRevocations(Revocations other) {
         return new ClusterRecord(
-                version, supported, historyId, restoredIndex, repair, mode, plan, tokenCredential, other);
+                version, supported, historyId, restoredIndex, repair, mode, plan, tokenCredential, other, clients);
+    }
+
+    public ClusterRecord withClients(ClientRecord other) {
+        return new ClusterRecord(
+                version, supported, historyId, restoredIndex, repair, mode, plan, tokenCredential, revocations, other);
     }
 
     public ClusterRecord withHistory(long id) {
         return new ClusterRecord(
-                version, supported, id, restoredIndex, repair, mode, plan, tokenCredential, revocations);
+                version, supported, id, restoredIndex, repair, mode, plan, tokenCredential, revocations, clients);
     }
 
     public ClusterRecord restoredAt(long index) {
         return new ClusterRecord(
-                version, supported, historyId, index, repair, mode, plan, tokenCredential, revocations);
+                version, supported, historyId, index, repair, mode, plan, tokenCredential, revocations, clients);
     }
 
     /// Whether the next entry bumps the index.
@@ -117,6 +144,7 @@ public record ClusterRecord(
         return new ClusterRecord(version, INITIAL.supported, 0, restoredIndex)
                 .withMode(mode)
                 .withTokenCredential(tokenCredential)
-                .withRevocations(revocations);
+                .withRevocations(revocations)
+                .withClients(clients);
     }
 }

@@ -214,6 +214,8 @@ public final class Store {
                 settle(cluster.tokenCredential().isEmpty() ? cluster.withTokenCredential(credential) : cluster);
             case Command.RevokeCertificates(String name) ->
                 settle(cluster.withRevocations(cluster.revocations().revoke(name, time)));
+            case Command.ChangeClients c ->
+                settle(cluster.withClients(cluster.clients().apply(c.change())));
             case Command.AsOf past -> apply(past.command(), past.time());
             case Command.Adopt adopted -> adopt(adopted);
             case Command.V3 _ -> done();

@@ -38,6 +38,7 @@ final class CommandCodec {
     private static final int SET_TOKEN_CREDENTIAL = 25;
     private static final int REVOKE_CERTIFICATES = 26;
     private static final int RETIRE = 27;
+    private static final int CHANGE_CLIENTS = 28;
 
     private static final Instant LAST_TIME = Instant.ofEpochSecond(0, Long.MAX_VALUE);
 
@@ -101,6 +102,7 @@ final class CommandCodec {
             }
             case Command.SetTokenCredential c -> out.octet(SET_TOKEN_CREDENTIAL).string(c.credential());
             case Command.RevokeCertificates c -> out.octet(REVOKE_CERTIFICATES).string(c.name());
+            case Command.ChangeClients c -> ClientCodec.writeChange(out.octet(CHANGE_CLIENTS), c.change());
             case Command.SetHistory c -> out.octet(SET_HISTORY).number(c.id()).flag(c.replace());
         }
     }
@@ -142,6 +144,7 @@ final class CommandCodec {
                 new Command.Retire(MemberCodec.readChange(in), in.list(ByteReader::number), ClusterCodec.readGrant(in));
             case SET_TOKEN_CREDENTIAL -> new Command.SetTokenCredential(in.string());
             case REVOKE_CERTIFICATES -> new Command.RevokeCertificates(in.string());
+            case CHANGE_CLIENTS -> new Command.ChangeClients(ClientCodec.readChange(in));
             case SET_HISTORY -> new Command.SetHistory(in.number(), in.flag());
             default -> throw in.malformed("has a command of unknown kind " + kind);
         };

@@ -3,6 +3,7 @@ package io.muster.keyspace.wire;
 import io.muster.common.bytes.ByteSink;
 import io.muster.common.bytes.ByteWriter;
 import io.muster.keyspace.access.Access;
+import io.muster.keyspace.membership.ClientRecord;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.ClusterRecord;
@@ -48,6 +49,9 @@ public final class SnapshotCodec {
 
     /// The format of a cluster that has [Revocations], which follow the token credential.
     private static final int WITH_REVOCATIONS = 9;
+
+    /// The format of a cluster that has a [ClientRecord], which follows the revocations.
+    private static final int WITH_CLIENTS = 10;
 
     private static final int PIECE = 1 << 16;
 
@@ -106,9 +110,15 @@ public final class SnapshotCodec {
         if (format >= WITH_REVOCATIONS) {
             ClusterCodec.writeRevocations(out, image.cluster().revocations());
         }
+        if (format >= WITH_CLIENTS) {
+            ClientCodec.write(out, image.cluster().clients());
+        }
     }
 
     private static int format(StoreImage image) {
+        if (!image.cluster().clients().equals(ClientRecord.NONE)) {
+            return WITH_CLIENTS;
+        }
         if (!image.cluster().revocations().equals(Revocations.NONE)) {
             return WITH_REVOCATIONS;
         }
@@ -126,7 +136,7 @@ public final class SnapshotCodec {
     }
 
     static StoreImage read(ByteReader in) {
-        int version = in.version(WITHOUT_ACCESS, WITH_REVOCATIONS);
+        int version = in.version(WITHOUT_ACCESS, WITH_CLIENTS);
         ClusterRecord cluster = version < WITH_CLUSTER ? ClusterRecord.INITIAL : ClusterCodec.read(in);
         long index = in.number();
         Instant logTime = in.instant();
@@ -152,6 +162,9 @@ public final class SnapshotCodec {
         }
         if (version >= WITH_REVOCATIONS) {
             cluster = cluster.withRevocations(ClusterCodec.readRevocations(in));
+        }
+        if (version >= WITH_CLIENTS) {
+            cluster = cluster.withClients(ClientCodec.read(in));
         }
         var image = new StoreImage(index, logTime, root, ClusterMembers.of(present, removed), history, access, cluster);
         in.end();

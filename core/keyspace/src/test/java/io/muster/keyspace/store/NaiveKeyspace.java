@@ -132,6 +132,7 @@ final class NaiveKeyspace {
                     Command.MergeMode _,
                     Command.SetTokenCredential _,
                     Command.RevokeCertificates _,
+                    Command.ChangeClients _,
                     Command.EndRepair _,
                     Command.SetHistory _,
                     Command.V3 _ -> new Event(Action.GET, alone(Key.ROOT, time), null, index);

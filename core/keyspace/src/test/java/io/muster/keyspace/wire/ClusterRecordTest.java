@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.Command;
 import io.muster.keyspace.membership.Admission;
+import io.muster.keyspace.membership.ClientChange;
+import io.muster.keyspace.membership.ClientRecord;
 import io.muster.keyspace.membership.ClusterMode;
+import io.muster.keyspace.membership.IssuedCertificate;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.RepairGrant;
@@ -133,6 +136,25 @@ class ClusterRecordTest {
         store.apply(new Entry(Instant.ofEpochSecond(101), List.of(revoke)));
 
         assertTrue(store.cluster().revocations().generation("app") > lost);
+    }
+
+    @Test
+    void clientRecordOutlivesTheCluster() {
+        report(Map.of(1L, 5));
+        var certificate = new IssuedCertificate("abcd", 7, Instant.ofEpochSecond(1), Instant.ofEpochSecond(2));
+        apply(new Command.ChangeClients(new ClientChange.SetLimit("app", 100)));
+        apply(new Command.ChangeClients(new ClientChange.SetLimit("gone", 1)));
+        apply(new Command.ChangeClients(new ClientChange.SetLimit("gone", 0)));
+        apply(new Command.ChangeClients(new ClientChange.RecordIssue("app", certificate)));
+        apply(new Command.ChangeClients(new ClientChange.Reserve("/fleet", true)));
+
+        ClientRecord clients = store.cluster().forNewCluster().clients();
+        assertEquals(Map.of("app", 100), clients.limits());
+        assertEquals(Map.of("app", certificate), clients.issued());
+        assertEquals(List.of("/fleet"), List.copyOf(clients.reserved()));
+        assertEquals(10, snapshot()[0]);
+        assertEquals(store.cluster(), SnapshotCodec.decode(snapshot()).cluster());
+        assertEquals(0, store.index());
     }
 
     @Test

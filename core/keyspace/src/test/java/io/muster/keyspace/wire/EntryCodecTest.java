@@ -14,6 +14,7 @@ import io.muster.keyspace.access.Permissions;
 import io.muster.keyspace.access.Role;
 import io.muster.keyspace.access.User;
 import io.muster.keyspace.membership.Admission;
+import io.muster.keyspace.membership.ClientChange;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.MemberChange;
@@ -62,6 +63,7 @@ class EntryCodecTest {
                     new RepairGrant(-3, 1)),
             new Command.SetTokenCredential("secret"),
             new Command.RevokeCertificates("app"),
+            new Command.ChangeClients(new ClientChange.SetLimit("app", 100)),
             new Command.BumpIndex(),
             new Command.V3(new byte[] {0, -1, 7}),
             new Command.Adopt(

@@ -239,6 +239,7 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
                     Command.Retire _,
                     Command.SetTokenCredential _,
                     Command.RevokeCertificates _,
+                    Command.ChangeClients _,
                     Command.EndRepair _,
                     Command.SetHistory _,
                     Command.V3 _,

@@ -385,6 +385,7 @@ public final class WriteQueue {
                     Command.Leave _,
                     Command.Retire _,
                     Command.RevokeCertificates _,
+                    Command.ChangeClients _,
                     Command.Adopt _ -> 256;
             case Command.V3 c -> c.encoded().length;
             case Command.AsOf c -> sizeOf(c.command());

@@ -1,0 +1,35 @@
+package io.muster.keyspace.membership;
+
+import org.pcollections.PSortedMap;
+import org.pcollections.PSortedSet;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
+/// What a cluster stores about its clients, besides users and [Revocations]. Immutable.
+///
+/// @param limits requests per second, by the name of a user or certificate
+/// @param issued the newest certificate of each name
+/// @param reserved the v2 directories that are closed to application certificates
+public record ClientRecord(
+        PSortedMap<String, Integer> limits, PSortedMap<String, IssuedCertificate> issued, PSortedSet<String> reserved) {
+    /// Of limits, and of issued certificates.
+    public static final int MAX_NAMES = 4096;
+
+    public static final ClientRecord NONE = new ClientRecord(TreePMap.empty(), TreePMap.empty(), TreePSet.empty());
+
+    /// A change that would exceed [#MAX_NAMES] has no effect.
+    public ClientRecord apply(ClientChange change) {
+        return switch (change) {
+            case ClientChange.SetLimit(String name, int perSecond) ->
+                new ClientRecord(perSecond == 0 ? limits.minus(name) : put(limits, name, perSecond), issued, reserved);
+            case ClientChange.RecordIssue(String name, IssuedCertificate certificate) ->
+                new ClientRecord(limits, put(issued, name, certificate), reserved);
+            case ClientChange.Reserve(String directory, boolean closed) ->
+                new ClientRecord(limits, issued, closed ? reserved.plus(directory) : reserved.minus(directory));
+        };
+    }
+
+    private static <V> PSortedMap<String, V> put(PSortedMap<String, V> map, String name, V value) {
+        return map.size() < MAX_NAMES || map.containsKey(name) ? map.plus(name, value) : map;
+    }
+}
