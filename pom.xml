@@ -37,6 +37,7 @@
     <module>core/consensus</module>
     <module>core/cluster</module>
     <module>core/member</module>
+    <module>core/traffic</module>
     <module>core/api</module>
     <module>core/bootstrap</module>
     <module>core/offline</module>
@@ -298,6 +299,11 @@
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>traffic</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.muster</groupId>

@@ -31,6 +31,10 @@
       <groupId>io.muster</groupId>
       <artifactId>grpc</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>traffic</artifactId>
+    </dependency>
     <!-- offline commands only -->
     <dependency>
       <groupId>io.muster</groupId>

@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
+      <artifactId>traffic</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
       <artifactId>grpc</artifactId>
     </dependency>
     <dependency>

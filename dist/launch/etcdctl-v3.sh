@@ -5,7 +5,7 @@ case $class_path in
 *)
     few=$class_path
     join "$home"/lib/grpc-*.jar "$home"/lib/protobuf-java-[0-9]*.jar "$home"/lib/jetty-http-*.jar \
-        "$home"/lib/jetty-util-*.jar "$home"/lib/cluster-*.jar "$home"/lib/member-*.jar \
+        "$home"/lib/jetty-util-*.jar "$home"/lib/cluster-*.jar "$home"/lib/member-*.jar "$home"/lib/traffic-*.jar \
         "$home"/lib/jackson-databind-*.jar "$home"/lib/jackson-annotations-*.jar
     class_path=$few$class_path
     jvm_options="$jvm_options --sun-misc-unsafe-memory-access=allow"

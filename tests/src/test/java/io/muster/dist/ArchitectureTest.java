@@ -132,6 +132,7 @@ class ArchitectureTest {
         DescribedPredicate<JavaClass> edges = in("discovery-server", "grpc")
                 .or(in("http").and(not(resideInAnyPackage("io.muster.http.crypto"))))
                 .or(resideInAnyPackage(
+                        "io.muster.api.clients",
                         "io.muster.api.console",
                         "io.muster.api.keys",
                         "io.muster.api.v2",

@@ -7,6 +7,7 @@ import io.muster.api.v3.port.V3Port;
 import io.muster.common.admission.Allowance;
 import io.muster.mvcc.Inspector;
 import io.muster.mvcc.api.Result;
+import io.muster.traffic.Sender;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -17,7 +18,7 @@ import org.eclipse.jetty.io.EndPoint;
 ///
 /// @param user empty unless the browser has logged in
 /// @param token empty unless the browser has logged in
-record V3Visit(V3Port port, EndPoint endPoint, String user, String token) {
+record V3Visit(V3Port port, EndPoint endPoint, Sender sender, String user, String token) {
     /// @param method gRPC's name of a unary method that takes this request
     @SuppressWarnings("unchecked") // the response's type is checked, and callers pass constant names
     <A extends Message> Result<A> call(String method, Message request, Class<A> response) {
@@ -36,7 +37,7 @@ record V3Visit(V3Port port, EndPoint endPoint, String user, String token) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         try (Allowance memory = port.responseMemory()) {
             return call.apply(new RemoteClient(
-                            endPoint, true, name -> name.equals("token") ? token : null, memory, ended))
+                            endPoint, sender, true, name -> name.equals("token") ? token : null, memory, ended))
                     .join();
         } finally {
             ended.complete(null);

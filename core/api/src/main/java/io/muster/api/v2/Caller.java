@@ -1,6 +1,8 @@
 package io.muster.api.v2;
 
+import io.muster.api.clients.Senders;
 import io.muster.http.server.Exchange;
+import io.muster.traffic.Sender;
 
 /// The sender of a request, as access control sees it.
 sealed interface Caller {
@@ -22,5 +24,10 @@ sealed interface Caller {
     /// The caller of a request. On a route that does not identify callers, it has no permissions.
     static Caller of(Exchange exchange) {
         return exchange.caller() instanceof Caller caller ? caller : STRANGER;
+    }
+
+    /// The sender of a request, with its user once that is identified.
+    static Sender senderOf(Exchange exchange) {
+        return Senders.of(exchange.request()).as(exchange.caller() instanceof Known known ? known.name() : "");
     }
 }

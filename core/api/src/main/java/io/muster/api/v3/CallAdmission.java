@@ -133,7 +133,10 @@ final class CallAdmission implements V3Dispatcher {
                 ? CompletableFuture.completedFuture(Result.of(context.log().state()))
                 : usable();
         return usable.thenCompose(ready -> ready.then(_ -> gate.admit(client, requires)))
-                .thenApply(admitted -> admitted.map(identity -> new V3Call(client, identity)));
+                .thenApply(admitted -> admitted.map(identity -> {
+                    client.identified(identity.getUser());
+                    return new V3Call(client, identity);
+                }));
     }
 
     private @Nullable V3Error refusal(V3Method<?, ?> method, Message request, V3Client client) {

@@ -12,6 +12,7 @@ import io.muster.http.server.ClientLimits;
 import io.muster.http.server.PortUsage;
 import io.muster.member.v3.V3Settings;
 import io.muster.mvcc.api.Result;
+import io.muster.traffic.Sender;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.eclipse.jetty.io.ByteArrayEndPoint;
@@ -31,7 +32,8 @@ class V3SpacePartTest {
                     new V3Port.Source(V3Settings.DEFAULT, () -> cluster.dispatcher(1)),
                     new PortUsage(ClientLimits.DEFAULT, cluster.meters(1)),
                     cluster.meters(1));
-            var visit = new V3Visit(port, new ByteArrayEndPoint(), "", "");
+            var visit =
+                    new V3Visit(port, new ByteArrayEndPoint(), new Sender("", "", null, "127.0.0.1", "", ""), "", "");
 
             String partial = page(V3SpacePart.read(visit, PageFields.of(""), Duration.ZERO));
             String whole = page(V3SpacePart.read(visit, PageFields.of(""), Duration.ofMinutes(5)));

@@ -3,6 +3,7 @@ package io.muster.keyspace.server.proxy;
 import io.muster.grpc.GrpcCaller;
 import io.muster.grpc.V2Report;
 import io.muster.http.tls.RequestCertificates;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,9 @@ record ForwardedMetadata(Map<String, String> identity, Map<String, String> all) 
         RequestCertificates.toPassOn(caller.connection().getEndPoint())
                 .ifPresent(certificate -> identity.put(RequestCertificates.METADATA, certificate));
         Map<String, String> all = new HashMap<>(identity);
+        if (caller.connection().getEndPoint().getRemoteSocketAddress() instanceof InetSocketAddress client) {
+            all.put(RequestCertificates.ADDRESS_METADATA, client.getAddress().getHostAddress());
+        }
         for (String name : PASSED) {
             String value = caller.header().apply(name);
             if (value != null) {

@@ -100,6 +100,14 @@ public class EntryHandler extends Handler.Wrapper {
         return path;
     }
 
+    /// Called once the route of a request is known, before its caller is identified.
+    protected void routed(Exchange exchange) {}
+
+    /// Passes an admitted request to its route, at once or later on the connection's thread.
+    protected void serve(Exchange exchange, RouteHandler route) {
+        route.serve(exchange);
+    }
+
     /// Responds to a rejected request whose route has no format of its own.
     protected void reject(Rejection rejection, Exchange exchange) {
         PlainText.send(

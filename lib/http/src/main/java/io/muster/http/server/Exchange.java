@@ -144,6 +144,7 @@ public final class Exchange implements Consumer<@Nullable Object> {
 
     void begin() {
         entry = port.routes.find(this);
+        port.routed(this);
         if (route().audience() == Audience.ANYONE
                 || route().audience() == Audience.V3_USERS
                 || route().audience() == Audience.SECRET_HOLDERS) {
@@ -177,7 +178,7 @@ public final class Exchange implements Consumer<@Nullable Object> {
         } else if (route().body().format() == Body.Format.JSON) {
             serveJson();
         } else {
-            handler().serve(this);
+            serve();
         }
     }
 
@@ -237,6 +238,10 @@ public final class Exchange implements Consumer<@Nullable Object> {
         reject(Rejection.NO_ROOM);
     }
 
+    private void serve() {
+        port.serve(this, handler());
+    }
+
     private void serveJson() {
         Nesting.Json json = Nesting.ofJson(body);
         if (json.isTooDeep()) {
@@ -244,10 +249,9 @@ public final class Exchange implements Consumer<@Nullable Object> {
         } else if (claim != null) {
             afterTurn(
                     claim.resize(body.length + json.parsedBytes()),
-                    outcome -> outcome.ifPresentOrElse(
-                            this::reject, () -> handler().serve(this)));
+                    outcome -> outcome.ifPresentOrElse(this::reject, this::serve));
         } else if (body.length <= RequestBody.SMALL_BYTES || hold(bodyBudget(), json.parsedBytes())) {
-            handler().serve(this);
+            serve();
         } else {
             rejectBody(body.length + json.parsedBytes());
         }

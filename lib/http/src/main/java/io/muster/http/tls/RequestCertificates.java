@@ -25,6 +25,10 @@ public final class RequestCertificates {
     /// The same in gRPC.
     public static final String METADATA = "client-cert";
 
+    /// The gRPC metadata in which a proxy names its client's address. Members of 0.3.0 would take `x-forwarded-for`
+    /// for a second proxy.
+    public static final String ADDRESS_METADATA = "muster-client-address";
+
     private static final String VERIFIED = Verified.class.getName();
     private static final String FORWARDED = VERIFIED + ".forwarded";
     private static final List<HttpHeader> PROXIED =
@@ -51,6 +55,12 @@ public final class RequestCertificates {
     public static boolean holdsSecret(EndPoint endPoint) {
         Verified verified = verified(endPoint);
         return verified != null && verified.client() instanceof CertifiedClient.Holder;
+    }
+
+    /// Whether the other side of this connection is a proxy with the cluster secret.
+    public static boolean isProxy(EndPoint endPoint) {
+        Verified verified = verified(endPoint);
+        return verified != null && verified.client() instanceof CertifiedClient.Proxy;
     }
 
     /// The client's certificate, if it comes from the cluster secret.

@@ -233,6 +233,13 @@ public final class ServerTls {
         return session != null && session.getValue(USER) instanceof String user ? Optional.of(user) : Optional.empty();
     }
 
+    /// The client's verified certificate; empty when it sent none.
+    public static Optional<X509Certificate> certificate(EndPoint endPoint) {
+        EndPoint.SslSessionData data = endPoint.getSslSessionData();
+        X509Certificate[] chain = data == null ? null : data.peerCertificates();
+        return chain == null || chain.length == 0 ? Optional.empty() : Optional.of(chain[0]);
+    }
+
     // A resumed session skips the trust manager, so whatever can change is checked after every handshake.
     private void admit(SslHandshakeListener.Event event) throws SSLException {
         SSLSession session = event.getSSLEngine().getSession();

@@ -25,6 +25,9 @@ public interface V3Client {
         return false;
     }
 
+    /// Called once the call is admitted, with its user; that is empty while authentication is disabled.
+    default void identified(String user) {}
+
     /// The client's IP address, without a port.
     String address();
 

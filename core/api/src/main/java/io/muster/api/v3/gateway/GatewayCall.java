@@ -1,6 +1,7 @@
 package io.muster.api.v3.gateway;
 
 import com.google.protobuf.Message;
+import io.muster.api.clients.Senders;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.port.PortCalls;
@@ -49,7 +50,8 @@ final class GatewayCall {
                 exchange.request().getConnectionMetaData().getConnection().getEndPoint();
         this.memory = port.responseMemory();
         HttpFields headers = exchange.request().getHeaders();
-        this.client = new RemoteClient(endPoint, true, name -> metadata(headers, name), memory, ended);
+        this.client = new RemoteClient(
+                endPoint, Senders.of(exchange.request()), true, name -> metadata(headers, name), memory, ended);
         // Watches and locks wait for any time. SlowClientCheck disconnects clients that do not read.
         exchange.request().addIdleTimeoutListener(_ -> false);
         this.departure = ClientDisconnect.notice(exchange.request(), true, () -> {

@@ -3,6 +3,7 @@ package io.muster.api.v3.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.Message;
+import io.muster.api.clients.Senders;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.port.PortCalls;
@@ -56,6 +57,7 @@ final class WebSocketCall {
         String token = token(request, protocols);
         this.client = new RemoteClient(
                 request.getConnectionMetaData().getConnection().getEndPoint(),
+                Senders.of(request),
                 true,
                 name -> token != null && name.equals("authorization")
                         ? token

@@ -3,6 +3,7 @@ package io.muster.api.v3.port;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
+import io.muster.api.clients.Senders;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
@@ -30,6 +31,7 @@ import java.security.cert.CertificateException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.eclipse.jetty.io.EndPoint;
 
 /// Serves the v3 methods by gRPC.
 final class GrpcBinding {
@@ -83,8 +85,14 @@ final class GrpcBinding {
     }
 
     private static RemoteClient client(GrpcCaller caller) {
+        EndPoint endPoint = caller.connection().getEndPoint();
         return new RemoteClient(
-                caller.connection().getEndPoint(), false, caller.header(), caller.responseMemory(), caller.ended());
+                endPoint,
+                Senders.of(endPoint, caller.header()),
+                false,
+                caller.header(),
+                caller.responseMemory(),
+                caller.ended());
     }
 
     private static <A extends Message> GrpcReply<Outgoing> reply(Result<V3Reply<A>> result, PortCalls calls) {

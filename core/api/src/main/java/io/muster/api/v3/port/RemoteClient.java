@@ -9,6 +9,7 @@ import io.muster.http.tls.ServerTls;
 import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.V3Error;
+import io.muster.traffic.Sender;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
@@ -37,14 +38,17 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     private final InetAddress address;
     private final Allowance memory;
     private final CompletionStage<Void> ended;
+    private volatile Sender sender;
 
     /// @param metadata reads gRPC metadata, or its equivalent on the gateway, by its name in lower case
     public RemoteClient(
             EndPoint endPoint,
+            Sender sender,
             boolean viaGateway,
             Function<String, @Nullable String> metadata,
             Allowance memory,
             CompletionStage<Void> ended) {
+        this.sender = sender;
         this.viaGateway = viaGateway;
         String given = metadata.apply("token");
         this.token = given != null ? given : metadata.apply("authorization");
@@ -80,6 +84,16 @@ public final class RemoteClient implements V3Client, ResponseMemory {
             // It has been revoked since the call was admitted, which closes the connection.
             return Optional.empty();
         }
+    }
+
+    /// Has the user once the call is admitted.
+    public Sender sender() {
+        return sender;
+    }
+
+    @Override
+    public void identified(String user) {
+        sender = sender.as(user);
     }
 
     @Override
