@@ -2,7 +2,7 @@ package io.muster.keyspace.membership;
 
 /// A change of the [ClientRecord].
 public sealed interface ClientChange {
-    /// @param perSecond 0 removes the limit
+    /// A rate of 0 removes the limit.
     record SetLimit(String name, int perSecond) implements ClientChange {}
 
     record RecordIssue(String name, IssuedCertificate certificate) implements ClientChange {}
