@@ -16,6 +16,7 @@ import io.muster.backup.upload.OwnLog.Relation;
 import io.muster.backup.upload.TimelineSearch.Found;
 import io.muster.common.os.Reason;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,8 @@ final class LineageWatch {
     private static final int NOTED_FAILURES = 2;
     // Unless it has just started, and is still catching up.
     private static final int FAILURES_BETWEEN_NOTES = 16;
+    // S3 refuses a request whose signature is older.
+    private static final Duration UPLOAD_DELAY = Duration.ofMinutes(15);
 
     private final BackupSource source;
     private final ObjectStore store;
@@ -41,6 +44,8 @@ final class LineageWatch {
     private final PeerProofs peers;
     private final OwnAncestry ancestry;
     private Optional<Seat> examined = Optional.empty();
+    private Instant movedAt = Instant.EPOCH;
+    private long ownStart;
     private boolean recorded;
     private boolean suspicious;
     private int idleRounds;
@@ -71,13 +76,24 @@ final class LineageWatch {
         failures = 0;
         Optional<Seat> seat = seatIn(found);
         boolean moved = !seat.equals(examined);
-        recorded &= !moved;
+        if (moved) {
+            recorded = false;
+            movedAt = source.clock().instant();
+        }
         if (moved || (!last && (suspicious || health.isFailing(Job.LINEAGE) || isDue()))) {
             examine(found, seat, last);
         }
         if (seat.filter(Seat::proved).isPresent()) {
-            remember(() -> pruned.saw(found.orElseThrow().head().point(), recorded));
+            remember(() -> pruned.saw(found.orElseThrow().head().point(), neededThrough()));
         }
+    }
+
+    // A delayed upload may still extend a former timeline with entries from before this one.
+    private long neededThrough() {
+        if (!recorded) {
+            return Long.MAX_VALUE;
+        }
+        return source.clock().instant().isBefore(movedAt.plus(UPLOAD_DELAY)) ? ownStart : 0;
     }
 
     /// Call after a round that has failed. The target may still be readable.
@@ -229,6 +245,7 @@ final class LineageWatch {
             reader.records()
                     .add(own.id(), own.ancestry().withoutDrop(), source.clock().instant());
         }
+        ownStart = own.start();
         recorded = failures == 0;
     }
 

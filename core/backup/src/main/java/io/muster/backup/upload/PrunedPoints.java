@@ -72,10 +72,10 @@ final class PrunedPoints {
 
     /// Adds a head that the log contains.
     ///
-    /// @param recorded whether the target has all that the earlier points can prove
-    void saw(LogPoint head, boolean recorded) throws IOException {
+    /// @param neededThrough the target has all that the points after this index can prove
+    void saw(LogPoint head, long neededThrough) throws IOException {
         NavigableMap<Long, Long> before = read();
-        NavigableMap<Long, Long> points = recorded ? new TreeMap<>() : new TreeMap<>(before);
+        NavigableMap<Long, Long> points = new TreeMap<>(before.headMap(neededThrough, true));
         points.put(head.index(), head.fingerprint());
         if (!points.equals(before) && points.size() <= MAX_POINTS) {
             save(points, head);

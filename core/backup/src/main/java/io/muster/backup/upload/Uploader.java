@@ -355,7 +355,9 @@ final class Uploader {
     }
 
     private void keepFrom(Timeline timeline, Head head) {
-        if (timeline.id().number() > 1 && !kept.equals(Optional.of(timeline.id()))) {
+        // After a forced start, the first timeline follows one of another history.
+        boolean follows = timeline.id().number() > 1 || member.cluster().restoredIndex() != 0;
+        if (follows && !kept.equals(Optional.of(timeline.id()))) {
             lineage.beforeMove();
         }
         kept = Optional.of(timeline.id());
