@@ -220,6 +220,10 @@
                       <shadedPattern>io.muster.shaded.com.samskivert.</shadedPattern>
                     </relocation>
                     <relocation>
+                      <pattern>io.github.bucket4j.</pattern>
+                      <shadedPattern>io.muster.shaded.io.github.bucket4j.</shadedPattern>
+                    </relocation>
+                    <relocation>
                       <pattern>io.grpc.</pattern>
                       <shadedPattern>io.muster.shaded.io.grpc.</shadedPattern>
                     </relocation>

@@ -13,6 +13,7 @@ final class Help {
                 + "Commands:\n" + verbs(VerbTable.ALL)
                 + "   secret            create and rotate a cluster secret\n"
                 + "   cert              issue, renew and revoke client certificates of a cluster secret\n"
+                + "   limit             set, remove and list request limits of users and certificates\n"
                 + "   help              show this help, or the help for a command\n\n"
                 + "Options:\n" + Flag.table(GlobalOptions.FLAGS)
                 + "\nEnvironment: ETCDCTL_ENDPOINTS, ETCDCTL_ENDPOINT, ETCDCTL_PEERS, ETCDCTL_DISCOVERY_SRV,\n"

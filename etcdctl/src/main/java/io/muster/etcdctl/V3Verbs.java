@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import io.muster.client.ExitCode;
 import io.muster.common.flags.Flag;
 import io.muster.etcdctl.cert.CertVerbs;
+import io.muster.etcdctl.limit.LimitVerbs;
 import io.muster.etcdctl.v3.SecretOption;
 import io.muster.etcdctl.v3.StandardCommands;
 import io.muster.etcdctl.v3.V3Command;
@@ -31,6 +32,7 @@ final class V3Verbs {
         commands.add(MigrateVerb.command());
         commands.add(SecretVerbs.group());
         commands.add(CertVerbs.group());
+        commands.add(LimitVerbs.group());
         commands.add(doctor(terminal));
         commands.add(ofBothApis(RecoveryVerbs.CONFIRM_NEW, run -> new ConfirmNewCommand(
                         run.options().cluster(run.options().endpoints()), terminal)

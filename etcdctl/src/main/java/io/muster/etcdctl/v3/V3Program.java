@@ -27,7 +27,7 @@ public final class V3Program {
 
     // These must not make an abbreviation of etcdctl 3 ambiguous.
     private static final Set<String> EXTENSIONS =
-            Set.of("cert", "secret", "confirm-new", "doctor", "migrate", "readdress", "recover", "revert");
+            Set.of("cert", "limit", "secret", "confirm-new", "doctor", "migrate", "readdress", "recover", "revert");
 
     private final String name;
     private final V3Command.Group root;

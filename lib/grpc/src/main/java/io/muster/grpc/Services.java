@@ -81,7 +81,7 @@ public final class Services {
     private static <A extends MessageLite> GrpcReply<Outgoing> whole(GrpcReply<A> reply) {
         return switch (reply) {
             case GrpcReply.Answer<A> answer -> GrpcReply.of(new Outgoing.Whole(answer.message()));
-            case GrpcReply.Refused<A> refused -> new GrpcReply.Refused<>(refused.refusal());
+            case GrpcReply.Refused<A> refused -> new GrpcReply.Refused<>(refused.refusal(), refused.due());
         };
     }
 }

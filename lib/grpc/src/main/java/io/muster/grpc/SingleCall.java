@@ -138,7 +138,13 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
         switch (reply) {
             case GrpcReply.Answer<Outgoing>(Outgoing.Whole whole) -> send(whole.message());
             case GrpcReply.Answer<Outgoing>(Outgoing.Sliced sliced) -> send(sliced);
-            case GrpcReply.Refused<Outgoing> refused -> Calls.refuse(call, refused.refusal());
+            case GrpcReply.Refused<Outgoing>(Refusal refusal, CompletionStage<Void> due) -> {
+                if (due == null) {
+                    Calls.refuse(call, refusal);
+                } else {
+                    var _ = due.thenRun(() -> writer.schedule(() -> Calls.refuse(call, refusal)));
+                }
+            }
         }
     }
 

@@ -37,7 +37,13 @@ record V3Visit(V3Port port, EndPoint endPoint, Sender sender, String user, Strin
         CompletableFuture<Void> ended = new CompletableFuture<>();
         try (Allowance memory = port.responseMemory()) {
             return call.apply(new RemoteClient(
-                            endPoint, sender, true, name -> name.equals("token") ? token : null, memory, ended))
+                            endPoint,
+                            sender,
+                            true,
+                            name -> name.equals("token") ? token : null,
+                            memory,
+                            port.throttle(),
+                            ended))
                     .join();
         } finally {
             ended.complete(null);

@@ -19,6 +19,7 @@ import io.muster.common.admission.Audience;
 import io.muster.common.admission.StoreDescriptors;
 import io.muster.common.secret.SecretSettings;
 import io.muster.http.server.Cors;
+import io.muster.http.server.Exchange;
 import io.muster.http.server.HttpServerSetup;
 import io.muster.http.server.PortUsage;
 import io.muster.http.server.RouteHandler;
@@ -60,10 +61,12 @@ public final class ClientApi implements AutoCloseable {
     private final Supplier<Dialect> syntax;
     private final V2Switch v2;
     private final Supplier<Emulation> emulation;
+    private final PortThrottle limits;
     private final V3Port v3;
     private final BooleanSupplier servesV3;
     private final Javalin javalin;
     private @Nullable Console console;
+    private volatile @Nullable BrowserSessions sessions;
     private @Nullable RouteHandler v3Console;
 
     private ClientApi(
@@ -92,7 +95,8 @@ public final class ClientApi implements AutoCloseable {
         this.passwords = new Passwords(clock, passwordCost);
         this.v3Roots = new V3Roots(member);
         this.authenticator = new Authenticator(member::access, v3Roots, passwords);
-        this.v3 = new V3Port(v3, usage, meters);
+        this.limits = new PortThrottle(member, v3Roots, syntax, this::pageUser, usage, meters);
+        this.v3 = new V3Port(v3, usage, limits.throttle, meters);
         QuorumProbe quorum = new QuorumProbe(member, this.v3::loaded);
         HealthMeters health = new HealthMeters(meters);
         this.status =
@@ -207,7 +211,8 @@ public final class ClientApi implements AutoCloseable {
                 usage,
                 settings,
                 v2,
-                () -> v3.settings().enabled() && member.v3InUse().isDone())));
+                () -> v3.settings().enabled() && member.v3InUse().isDone(),
+                limits)));
         HttpServerSetup.listen(config, sockets, usage, v3);
         // first, because it has most requests
         new KeysRoute(keys, authenticator).addTo(routes, settings.maxRequestBytes());
@@ -226,6 +231,10 @@ public final class ClientApi implements AutoCloseable {
                 .addTo(membership);
         new LeaveApi(member).addTo(membership);
         new FirstStartApi(member).addTo(membership);
+        BooleanSupplier certificates = () -> sockets.stream()
+                .map(HttpServerSetup.Listener::tls)
+                .anyMatch(tls -> tls != null && tls.requiresCertificate());
+        new LimitApi(member, v3Roots, limits::isRoot, secret.isPresent(), certificates).addTo(membership);
         secret.ifPresent(given -> new RotationApi(member, given.file()).addTo(new MessageRoutes(routes, () -> true)));
         secret.ifPresent(given -> new CertificateApi(member, given, closeRevoked).addTo(membership));
         member.conditions().include(() -> namesakes.findings(member.members()));
@@ -281,14 +290,22 @@ public final class ClientApi implements AutoCloseable {
     // Made for the first browser: what it needs takes a member several MB.
     private synchronized Console console() {
         if (console == null) {
+            var doorkeeper = new BrowserSessions(authenticator, member.id());
+            sessions = doorkeeper;
             console = new Console(
                     member,
-                    new BrowserSessions(authenticator, member.id()),
+                    doorkeeper,
                     usage,
                     new Cors(settings.corsOrigins()),
                     v3.settings().enabled());
         }
         return console;
+    }
+
+    private String pageUser(Exchange exchange) {
+        BrowserSessions open = sessions;
+        exchange.attach();
+        return open == null ? "" : open.visitor(exchange.request()).name();
     }
 
     private void lookAtLeader() {

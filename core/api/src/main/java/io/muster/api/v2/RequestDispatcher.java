@@ -2,10 +2,12 @@ package io.muster.api.v2;
 
 import io.muster.api.keys.ClientSettings;
 import io.muster.http.server.EntryHandler;
+import io.muster.http.server.Exchange;
 import io.muster.http.server.PlainText;
 import io.muster.http.server.PortUsage;
 import io.muster.http.server.Redirect;
 import io.muster.http.server.RequestPath;
+import io.muster.http.server.RouteHandler;
 import io.muster.http.server.Routes;
 import io.muster.http.tls.RequestCertificates;
 import io.muster.http.tls.RevocationsUnknown;
@@ -22,11 +24,19 @@ final class RequestDispatcher extends EntryHandler {
 
     private final V2Switch v2;
     private final BooleanSupplier hasV3Data;
+    private final PortThrottle limits;
 
-    RequestDispatcher(Routes routes, PortUsage usage, ClientSettings settings, V2Switch v2, BooleanSupplier hasV3Data) {
+    RequestDispatcher(
+            Routes routes,
+            PortUsage usage,
+            ClientSettings settings,
+            V2Switch v2,
+            BooleanSupplier hasV3Data,
+            PortThrottle limits) {
         super(routes, usage, settings.hosts(), settings.corsOrigins());
         this.v2 = v2;
         this.hasV3Data = hasV3Data;
+        this.limits = limits;
     }
 
     @Override
@@ -59,6 +69,11 @@ final class RequestDispatcher extends EntryHandler {
             return null;
         }
         return path;
+    }
+
+    @Override
+    protected void serve(Exchange exchange, RouteHandler route) {
+        limits.serve(exchange, route);
     }
 
     // A snapshot is also the only backup of v3 data. Without v2, only the v3 console has a route for "/".

@@ -14,11 +14,17 @@ import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.common.cluster.Feature;
+import io.muster.grpc.v3.AuthenticateRequest;
+import io.muster.grpc.v3.HealthCheckRequest;
+import io.muster.grpc.v3.LeaseKeepAliveRequest;
 import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.WatchRequest;
 import io.muster.mvcc.Inspector;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.traffic.limit.Throttle;
+import io.muster.traffic.limit.Turn;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -63,14 +69,14 @@ final class CallAdmission implements V3Dispatcher {
     @Override
     public <Q extends Message, A extends Message> CompletableFuture<Result<V3Reply<A>>> call(
             V3Method.Unary<Q, A> method, Q request, V3Client client) {
-        return admit(method, request, client)
+        return admitInTurn(method, request, client)
                 .thenCompose(admitted -> admitted.then(call -> method.handler().apply(request, call)))
                 .exceptionally(fault -> report(method, fault).result());
     }
 
     @Override
     public <A> CompletableFuture<Result<A>> inspect(V3Client client, Function<Inspector, Result<A>> query) {
-        return admit(range, range.request(), client)
+        return admitInTurn(range, range.request(), client)
                 .thenCompose(admitted -> admitted.then(call ->
                         context.read(call.identity(), true, view -> query.apply(view.inspect(call.identity())))))
                 .exceptionally(fault -> report(range, fault).result());
@@ -96,7 +102,8 @@ final class CallAdmission implements V3Dispatcher {
         return new V3Requests<>() {
             @Override
             public CompletionStage<Void> take(Q message) {
-                return withHandler(handler -> handler.take(message));
+                return withHandler(handler ->
+                        counts(message) ? takeInTurn(message, handler, responses, client) : handler.take(message));
             }
 
             @Override
@@ -117,6 +124,39 @@ final class CallAdmission implements V3Dispatcher {
                         });
             }
         };
+    }
+
+    // A rejected call waits too, or its client could repeat it without limit.
+    private CompletableFuture<Result<V3Call>> admitInTurn(V3Method<?, ?> method, Message request, V3Client client) {
+        CompletableFuture<Result<V3Call>> admission = admit(method, request, client);
+        if (!counts(request)) {
+            return admission;
+        }
+        return admission.thenCompose(admitted -> client.turn("", request, Throttle.Wait.SHORT)
+                .thenApply(turn -> turn instanceof Turn.Refused refused && admitted instanceof Result.Ok
+                        ? new V3Error(V3Error.Code.RESOURCE_EXHAUSTED, refused.text()).<V3Call>result()
+                        : admitted));
+    }
+
+    // A refusal ends the stream with all its watches. etcd's clients resume a stream only after UNAVAILABLE.
+    private static <Q extends Message> CompletionStage<Void> takeInTurn(
+            Q message, V3Requests<Q> handler, V3Responses<?> responses, V3Client client) {
+        Throttle.Wait wait = message instanceof WatchRequest ? Throttle.Wait.LONG : Throttle.Wait.SHORT;
+        return client.turn("", message, wait).thenCompose(turn -> {
+            if (turn instanceof Turn.Refused refused) {
+                responses.fail(new V3Error(V3Error.Code.UNAVAILABLE, refused.text()));
+                return CompletableFuture.allOf();
+            }
+            return handler.take(message);
+        });
+    }
+
+    // Whether a message counts against a request limit here. PasswordLogin counts logins.
+    private static boolean counts(Message message) {
+        return !(message instanceof LeaseKeepAliveRequest
+                || message instanceof HealthCheckRequest
+                || message instanceof AuthenticateRequest
+                || (message instanceof WatchRequest watch && watch.hasCancelRequest()));
     }
 
     private CompletableFuture<Result<V3Call>> admit(V3Method<?, ?> method, Message request, V3Client client) {

@@ -6,6 +6,7 @@ import io.muster.common.admission.Body;
 import io.muster.common.admission.Budget;
 import io.muster.common.admission.Nesting;
 import io.muster.common.admission.RequestMemory;
+import io.muster.common.admission.Reservation;
 import io.muster.common.admission.Route;
 import io.muster.common.admission.RouteTable;
 import io.muster.common.admission.Shortage;
@@ -39,6 +40,7 @@ public final class Exchange implements Consumer<@Nullable Object> {
     private @Nullable Object caller;
     private byte[] body = NOTHING;
     private RequestMemory.@Nullable Claim claim;
+    private @Nullable Reservation bodyMemory;
     private @Nullable Shortage shortage;
     private volatile CompletableFuture<?> lastTurn = NO_TURN;
     private boolean denied;
@@ -83,6 +85,15 @@ public final class Exchange implements Consumer<@Nullable Object> {
     public void releaseBodyMemory() {
         if (claim != null) {
             claim.close();
+        }
+    }
+
+    /// Frees the body and its memory, for a request that only waits for its error.
+    public void dropBody() {
+        body = NOTHING;
+        releaseBodyMemory();
+        if (bodyMemory != null) {
+            bodyMemory.close();
         }
     }
 
@@ -267,6 +278,12 @@ public final class Exchange implements Consumer<@Nullable Object> {
             case V3_USERS -> usage().v3BodyBytes;
             case ANYONE, TOKEN_HOLDERS, UPSTREAM_USERS, SECRET_HOLDERS, ADMIN -> usage().bodyBytes;
         };
+    }
+
+    /// Keeps the memory of a body until the response has been sent, or until [#dropBody].
+    void keep(Reservation memory) {
+        bodyMemory = memory;
+        Request.addCompletionListener(request, _ -> memory.close());
     }
 
     /// Takes from a budget until the response has been sent; false if there is no room.

@@ -60,7 +60,7 @@ public final class RequestBody implements Runnable {
         }
         Reservation taken = body.taken;
         if (taken != null) {
-            Request.addCompletionListener(body.request, _ -> taken.close());
+            exchange.keep(taken);
         }
         body.run();
     }

@@ -1,33 +1,49 @@
 package io.muster.api.v3.auth;
 
+import io.muster.api.v3.call.V3Client;
 import io.muster.api.v3.call.V3Context;
 import io.muster.grpc.v3.AuthenticateRequest;
 import io.muster.keyspace.access.User;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.traffic.limit.Throttle;
+import io.muster.traffic.limit.Turn;
 import java.util.concurrent.CompletableFuture;
 
 /// Exchanges a password for a token.
 record PasswordLogin(V3Context context, CredentialGate gate, V3Passwords passwords) {
-    CompletableFuture<Result<String>> token(AuthenticateRequest request, String address) {
-        return context.log().linearize().thenCompose(ready -> ready.then(_ -> verify(request, address)));
+    // A login counts for its user only once the password is proven, so that strangers cannot use up that limit.
+    // It waits long, because etcd's client logs in again before it resumes watches and keepalives.
+    CompletableFuture<Result<String>> token(AuthenticateRequest request, V3Client client) {
+        return context.log()
+                .linearize()
+                .thenCompose(ready -> ready.then(_ -> verify(request, client.address())))
+                .thenCompose(verified -> client.turn(
+                                verified instanceof Result.Ok<User> ok
+                                        ? ok.value().name()
+                                        : "",
+                                request,
+                                Throttle.Wait.LONG)
+                        .thenCompose(turn -> verified.then(user -> turn instanceof Turn.Refused refused
+                                ? CompletableFuture.completedFuture(
+                                        new V3Error(V3Error.Code.RESOURCE_EXHAUSTED, refused.text()).<String>result())
+                                : issue(user, request, client.address()))));
     }
 
-    private CompletableFuture<Result<String>> verify(AuthenticateRequest request, String address) {
+    private CompletableFuture<Result<User>> verify(AuthenticateRequest request, String address) {
         UserDirectory users = gate.users();
         if (users == null) {
             return CompletableFuture.completedFuture(V3Error.AUTH_NOT_ENABLED.result());
         }
         return users.withPassword(request.getName())
-                .then(user -> passwords.verify(user, request.getPassword(), address))
-                .thenCompose(result -> result.then(user -> issue(user, request, address)));
+                .then(user -> passwords.verify(user, request.getPassword(), address));
     }
 
     // bcrypt is slow, so the password may have changed meanwhile. A change after this point voids the identity.
     private CompletableFuture<Result<String>> issue(User verified, AuthenticateRequest request, String address) {
         UserDirectory users = gate.users();
         if (users == null || !users.withPassword(verified.name()).equals(Result.of(verified))) {
-            return verify(request, address);
+            return verify(request, address).thenCompose(again -> again.then(user -> issue(user, request, address)));
         }
         return users.identity(verified.name()).then(users.tokens()::issue);
     }

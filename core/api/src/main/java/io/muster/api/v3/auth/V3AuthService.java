@@ -211,7 +211,7 @@ public final class V3AuthService implements V3Service {
 
     private CompletableFuture<Result<AuthenticateResponse>> authenticate(AuthenticateRequest request, V3Call call) {
         return new PasswordLogin(context, gate, passwords)
-                .token(request, call.client().address())
+                .token(request, call.client())
                 .thenApply(result -> result.map(token ->
                         AuthenticateResponse.newBuilder().setToken(token).build()));
     }

@@ -1,6 +1,10 @@
 package io.muster.api.v3.call;
 
+import com.google.protobuf.Message;
 import io.muster.mvcc.api.ResponseMemory;
+import io.muster.traffic.limit.Throttle;
+import io.muster.traffic.limit.Turn;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +31,13 @@ public interface V3Client {
 
     /// Called once the call is admitted, with its user; that is empty while authentication is disabled.
     default void identified(String user) {}
+
+    /// Counts a request against the client's request limits. Completes on any thread.
+    ///
+    /// @param user the proven user; empty for the one that is known so far
+    default CompletableFuture<Turn> turn(String user, Message request, Throttle.Wait wait) {
+        return Turn.NOW;
+    }
 
     /// The client's IP address, without a port.
     String address();

@@ -20,8 +20,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.EofException;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,9 @@ final class GatewayCall {
     private final ClientDisconnect departure;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
+    // The error of a call above its request limit, which waits until nothing refers to the request.
+    private @Nullable V3Error postponed;
+
     private GatewayCall(V3Port port, Exchange exchange) {
         this.port = port;
         this.exchange = exchange;
@@ -51,7 +56,13 @@ final class GatewayCall {
         this.memory = port.responseMemory();
         HttpFields headers = exchange.request().getHeaders();
         this.client = new RemoteClient(
-                endPoint, Senders.of(exchange.request()), true, name -> metadata(headers, name), memory, ended);
+                endPoint,
+                Senders.of(exchange.request()),
+                true,
+                name -> metadata(headers, name),
+                memory,
+                port.throttle(),
+                ended);
         // Watches and locks wait for any time. SlowClientCheck disconnects clients that do not read.
         exchange.request().addIdleTimeoutListener(_ -> false);
         this.departure = ClientDisconnect.notice(exchange.request(), true, () -> {
@@ -82,6 +93,7 @@ final class GatewayCall {
             if (place.grow(CALL_BYTES, mayWait ? GrpcPort.spareForShortCalls(port.callBytes()) : 0)
                     && (!mayWait || keepBody(place))) {
                 serve(method, output);
+                sendPostponed(output);
             } else {
                 respond(
                         output,
@@ -133,7 +145,18 @@ final class GatewayCall {
                     output.respond(text);
                 }
             }
+            case Result.Failed<V3Reply<A>> failed when client.errorDue() != null -> postponed = failed.error();
             case Result.Failed<V3Reply<A>> failed -> respond(output, failed.error());
+        }
+    }
+
+    private void sendPostponed(JsonResponses output) throws IOException {
+        CompletionStage<Void> due = client.errorDue();
+        if (postponed != null && due != null) {
+            exchange.dropBody();
+            due.toCompletableFuture().join();
+            exchange.response().getHeaders().put(HttpHeader.RETRY_AFTER, "1");
+            respond(output, postponed);
         }
     }
 

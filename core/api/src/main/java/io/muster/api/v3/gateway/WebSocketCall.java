@@ -63,6 +63,7 @@ final class WebSocketCall {
                         ? token
                         : GatewayCall.metadata(request.getHeaders(), name),
                 memory,
+                port.throttle(),
                 ended);
     }
 

@@ -27,6 +27,7 @@ import io.muster.http.tls.RevocationsUnknown;
 import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.traffic.limit.Throttle;
 import java.security.cert.CertificateException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +42,7 @@ final class GrpcBinding {
 
     /// A server that starts with its first connection.
     static GrpcPort port(V3Port port) {
-        return port.listener.server(() -> services(port.calls()), (caller, _, _) -> enter(caller));
+        return port.listener.server(() -> services(port.calls(), port.throttle()), (caller, _, _) -> enter(caller));
     }
 
     private static Entrance.Entry enter(GrpcCaller caller) {
@@ -55,9 +56,9 @@ final class GrpcBinding {
         }
     }
 
-    private static Services services(PortCalls calls) {
+    private static Services services(PortCalls calls, Throttle throttle) {
         Services services = new Services("unknown method");
-        calls.methods().forEach(method -> offer(method, calls, services));
+        calls.methods().forEach(method -> offer(method, calls, throttle, services));
         return services.single(
                 new Method<>(GrpcListener.CHECK_CLIENT, Empty.getDefaultInstance(), Empty.getDefaultInstance()),
                 Audience.V3_USERS,
@@ -65,26 +66,27 @@ final class GrpcBinding {
     }
 
     private static <Q extends Message, A extends Message> void offer(
-            V3Method<Q, A> offered, PortCalls calls, Services services) {
+            V3Method<Q, A> offered, PortCalls calls, Throttle throttle, Services services) {
         Method<Q, A> method = new Method<>(offered.name(), offered.request(), offered.response());
         if (PortCalls.mayWait(offered)) {
             services.declareWaiting(offered.name());
         }
         switch (offered) {
             case V3Method.Unary<Q, A> unary ->
-                services.unary(
-                        method, Audience.V3_USERS, (request, caller) -> calls.call(unary, request, client(caller))
-                                .thenApply(result -> reply(result, calls)));
+                services.unary(method, Audience.V3_USERS, (request, caller) -> {
+                    RemoteClient client = client(caller, throttle);
+                    return calls.call(unary, request, client).thenApply(result -> reply(result, calls, client));
+                });
             case V3Method.Streaming<Q, A> streaming ->
                 services.stream(
                         method,
                         Audience.V3_USERS,
-                        (answers, caller) ->
-                                new Requests<>(calls.open(streaming, new Responses<>(answers, calls), client(caller))));
+                        (answers, caller) -> new Requests<>(
+                                calls.open(streaming, new Responses<>(answers, calls), client(caller, throttle))));
         }
     }
 
-    private static RemoteClient client(GrpcCaller caller) {
+    private static RemoteClient client(GrpcCaller caller, Throttle throttle) {
         EndPoint endPoint = caller.connection().getEndPoint();
         return new RemoteClient(
                 endPoint,
@@ -92,17 +94,20 @@ final class GrpcBinding {
                 false,
                 caller.header(),
                 caller.responseMemory(),
+                throttle,
                 caller.ended());
     }
 
-    private static <A extends Message> GrpcReply<Outgoing> reply(Result<V3Reply<A>> result, PortCalls calls) {
+    private static <A extends Message> GrpcReply<Outgoing> reply(
+            Result<V3Reply<A>> result, PortCalls calls, RemoteClient client) {
         return switch (result) {
             case Result.Ok<V3Reply<A>>(V3Reply<A> reply) ->
                 GrpcReply.of(
                         reply.outline() instanceof Outline.Whole<A>
                                 ? new Outgoing.Whole(reply.takeWhole())
                                 : sliced(reply, calls));
-            case Result.Failed<V3Reply<A>> failed -> new GrpcReply.Refused<>(refusal(failed.error()));
+            case Result.Failed<V3Reply<A>> failed ->
+                new GrpcReply.Refused<>(refusal(failed.error()), client.errorDue());
         };
     }
 

@@ -1,5 +1,6 @@
 package io.muster.api.v3.port;
 
+import com.google.protobuf.Message;
 import io.muster.api.v3.call.V3Client;
 import io.muster.common.admission.Allowance;
 import io.muster.common.tls.SubjectNames;
@@ -10,11 +11,14 @@ import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.V3Error;
 import io.muster.traffic.Sender;
+import io.muster.traffic.limit.Throttle;
+import io.muster.traffic.limit.Turn;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.eclipse.jetty.io.EndPoint;
@@ -37,6 +41,8 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     private final boolean wantsV2Report;
     private final InetAddress address;
     private final Allowance memory;
+    private final Throttle throttle;
+    private volatile @Nullable CompletionStage<Void> errorDue;
     private final CompletionStage<Void> ended;
     private volatile Sender sender;
 
@@ -47,6 +53,7 @@ public final class RemoteClient implements V3Client, ResponseMemory {
             boolean viaGateway,
             Function<String, @Nullable String> metadata,
             Allowance memory,
+            Throttle throttle,
             CompletionStage<Void> ended) {
         this.sender = sender;
         this.viaGateway = viaGateway;
@@ -60,6 +67,7 @@ public final class RemoteClient implements V3Client, ResponseMemory {
                 ? remote.getAddress()
                 : InetAddress.getLoopbackAddress();
         this.memory = memory;
+        this.throttle = throttle;
         this.ended = ended;
     }
 
@@ -94,6 +102,28 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     @Override
     public void identified(String user) {
         sender = sender.as(user);
+    }
+
+    @Override
+    public CompletableFuture<Turn> turn(String user, Message request, Throttle.Wait wait) {
+        if (throttle.isIdle()) {
+            return Turn.NOW;
+        }
+        Sender acting = user.isEmpty() ? sender() : sender().as(user);
+        if (!throttle.appliesTo(acting)) {
+            return Turn.NOW;
+        }
+        long bytes = (long) request.getSerializedSize() * (viaGateway ? JSON_FACTOR : 1);
+        return throttle.enter(acting, bytes, wait, ended.toCompletableFuture()::isDone)
+                .thenApply(turn -> {
+                    errorDue = turn instanceof Turn.Refused refused ? refused.due() : null;
+                    return turn;
+                });
+    }
+
+    /// When to send the error of a call above its request limit; null for any other call. See [Turn.Refused].
+    public @Nullable CompletionStage<Void> errorDue() {
+        return errorDue;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.muster.host.loop.Scheduler;
 import io.muster.http.server.Http2Service;
 import io.muster.http.server.PortUsage;
 import io.muster.member.v3.V3Settings;
+import io.muster.traffic.limit.Throttle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,6 +33,7 @@ public final class V3Port implements Http2Service, AutoCloseable {
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private volatile @Nullable PortCalls calls;
     private volatile boolean stopping;
+    private final Throttle throttle;
     final PortUsage usage;
     final GrpcListener listener;
     private final PartMemory parts;
@@ -51,7 +53,13 @@ public final class V3Port implements Http2Service, AutoCloseable {
         }
     }
 
+    /// A port without request limits.
     public V3Port(Source source, PortUsage usage, MeterRegistry meters) {
+        this(source, usage, Throttle.NONE, meters);
+    }
+
+    public V3Port(Source source, PortUsage usage, Throttle throttle, MeterRegistry meters) {
+        this.throttle = throttle;
         this.source = source;
         this.usage = usage;
         this.meters = meters;
@@ -83,6 +91,11 @@ public final class V3Port implements Http2Service, AutoCloseable {
     /// The budget for the fixed cost of open calls.
     public Budget callBytes() {
         return listener.callBytes;
+    }
+
+    /// The request limits, which v3 shares with the port's other APIs.
+    public Throttle throttle() {
+        return throttle;
     }
 
     /// An empty allowance for the responses of one call.
