@@ -35,7 +35,8 @@ final class LargeValueClient {
         }
     }
 
-    private static boolean isTaken(BufferedReader answers) throws IOException {
+    /// Reads a response, and tells whether it is a success.
+    static boolean isTaken(BufferedReader answers) throws IOException {
         String status = answers.readLine();
         if (status == null) {
             throw new IOException("hung up on");

@@ -23,6 +23,7 @@ public final class OverloadBench {
     private static final int WARM_UP_CLIENTS = 100;
     private static final Duration START_POLL = Duration.ofMillis(100);
     private static final String DISCOVERY_ONLY = "--discovery-only";
+    private static final String LIMIT_ONLY = "--limit-only";
 
     private final PrintStream out;
 
@@ -60,13 +61,21 @@ public final class OverloadBench {
                     "--slow-heads=N",
                     "--watches=N",
                     "--large-values=N",
+                    "--named=N",
                     BenchOptions.DIRECTORY,
+                    LIMIT_ONLY,
                     DISCOVERY_ONLY);
             Plan plan = plan(options);
-            if (!options.isSet(DISCOVERY_ONLY)) {
+            boolean all = !options.isSet(DISCOVERY_ONLY) && !options.isSet(LIMIT_ONLY);
+            if (all) {
                 run(plan, System.out);
             }
-            DiscoveryOverload.run(plan.each(), plan.directory(), System.out);
+            if (all || options.isSet(LIMIT_ONLY)) {
+                LimitTrial.run(plan, (int) options.number("--named", 300, 1, 10_000), System.out);
+            }
+            if (all || options.isSet(DISCOVERY_ONLY)) {
+                DiscoveryOverload.run(plan.each(), plan.directory(), System.out);
+            }
         } catch (IllegalArgumentException | IllegalStateException e) {
             System.err.println(e.getMessage());
             System.exit(1);
