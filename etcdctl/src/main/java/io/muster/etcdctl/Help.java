@@ -12,7 +12,7 @@ final class Help {
                 + "Usage:\n   etcdctl [options] command [command options] [arguments]\n\n"
                 + "Commands:\n" + verbs(VerbTable.ALL)
                 + "   secret            create and rotate a cluster secret\n"
-                + "   cert              issue, renew and revoke client certificates of a cluster secret\n"
+                + "   cert              issue, list, renew and revoke client certificates of a cluster secret\n"
                 + "   limit             set, remove and list request limits of users and certificates\n"
                 + "   help              show this help, or the help for a command\n\n"
                 + "Options:\n" + Flag.table(GlobalOptions.FLAGS)

@@ -16,8 +16,14 @@ import io.muster.common.tls.Pem;
 import io.muster.common.tls.UnusableTls;
 import io.muster.etcdctl.SecureMembers.Place;
 import io.muster.etcdctl.cert.CertDirectory;
+import io.muster.http.client.WebClient;
+import io.muster.http.client.WebRequest;
+import io.muster.member.cluster.CertificateProtocol;
+import io.muster.member.cluster.JoinProtocol;
 import io.muster.offline.Backup;
+import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -50,6 +56,8 @@ class CertCommandsTest {
             assertFails("give --out", run(env, "", "cert issue app"));
             assertFails("invalid --ttl \"90\"", run(env, "", "cert issue app --ttl 90 --out " + out));
             assertFails("invalid name", run(env, "", "cert revoke " + "a".repeat(65)));
+            assertFails("cannot be named root", run(env, "", "cert issue root --no-cn --out " + out));
+            assertFails("for a holder", run(env, "", "cert issue root\uff0cOU=muster-secret-holder --out " + out));
             assertFails("name a directory of cert issue", run(env, "", "cert renew " + out));
             assertFails("omit --cacert", run(env, "", "cert renew --cacert=other " + out));
         }
@@ -189,6 +197,97 @@ class CertCommandsTest {
     }
 
     @Test
+    void listShowsEachStateAndRevokeDoubtsAnUnknownName() throws Exception {
+        try (var cluster = new SecureMembers(root, 1)) {
+            Eventually.await(
+                    "the cluster version", () -> cluster.run("cert list").exitCode() == 0);
+            for (String name : List.of("app", "gone")) {
+                assertEquals(
+                        "",
+                        cluster.run("cert issue " + name + " --out " + root.resolve(name))
+                                .err());
+            }
+            var other = new SecretRing(List.of(ClusterSecret.generate(new SecureRandom())));
+            Instant now = Instant.now();
+            record(cluster, cluster.ring, "soon", now.minus(Duration.ofDays(85)));
+            record(cluster, cluster.ring, "past", now.minus(Duration.ofDays(91)));
+            record(cluster, other, "former", now);
+            // As from etcdctl 0.3.0.
+            Path unlisted = Files.createDirectory(root.resolve("unlisted"));
+            try (var directory = CertDirectory.open(unlisted)) {
+                directory.write(cluster.ring.issue(new CertifiedClient.User("unlisted", 0), now, Duration.ofHours(1)));
+            }
+            cluster.ok("cert renew " + unlisted);
+
+            assertEquals("", cluster.run("cert revoke gone").err());
+            CommandLine typo = cluster.run("cert revoke App");
+            assertSucceeds(typo);
+            assertTrue(typo.err().contains("no certificate for \"App\"; did you mean \"app\"?"), typo.err());
+
+            assertEquals(
+                    List.of(
+                            "App: revoked",
+                            "app: valid",
+                            "former: from a dropped secret",
+                            "gone: revoked",
+                            "past: expired",
+                            "soon: expires soon",
+                            "unlisted: valid"),
+                    cluster.ok("cert list")
+                            .lines()
+                            .map(line -> line.replaceFirst(",.*,", ":"))
+                            .toList());
+            Instant end = certificate(root.resolve("app")).getNotAfter().toInstant();
+            String json = cluster.ok("cert list -w json");
+            assertTrue(
+                    json.contains(
+                            "{\"name\":\"app\",\"secret\":\"%s\",\"issued\":\"%s\",\"expires\":\"%s\",\"state\":\"valid\"}"
+                                    .formatted(cluster.ring, end.minus(Duration.ofDays(90)), end)),
+                    json);
+        }
+    }
+
+    @Test
+    void certificateWithoutCnSelectsNoUserAndIsRenewedAndRevoked() throws Exception {
+        try (var cluster = new SecureMembers(root, 1)) {
+            Place member = cluster.members.getFirst();
+            Eventually.await(
+                    "the cluster version", () -> cluster.run("cert list").exitCode() == 0);
+            Path shared = root.resolve("shared");
+            Path named = root.resolve("named");
+            cluster.ok("cert issue app --no-cn --out " + shared);
+            cluster.ok("cert issue app --out " + named);
+            cluster.ok("cert renew " + shared);
+            assertEquals(
+                    Optional.of(new CertifiedClient.User("app", 0, false)), CertifiedClient.of(certificate(shared)));
+            for (String line :
+                    List.of("user add root:pw", "user add app:pw", "user grant-role app root", "auth enable")) {
+                cluster.ok(line);
+            }
+
+            assertSucceeds(run(env(named, member), "", "put a 1"));
+            assertFails("user name is empty", run(env(shared, member), "", "put a 1"));
+            assertSucceeds(run(env(shared, member), "", "put a 1 --user=app:pw"));
+
+            cluster.ok("cert revoke app");
+            assertFails("etcdctl cert issue", cluster.run("cert renew " + shared));
+        }
+    }
+
+    private static void record(SecureMembers cluster, SecretRing issuer, String name, Instant issued) throws Exception {
+        var certificate = issuer.issue(new CertifiedClient.User(name, 0), issued, Duration.ofDays(90))
+                .certificate();
+        String body = JoinProtocol.write(new CertificateProtocol.NewCertificate(Pem.text(certificate)));
+        URI url = URI.create(cluster.members.getFirst().url() + CertificateProtocol.RECORD);
+        try (WebClient http = SecretRotateTest.holder(cluster)) {
+            assertEquals(
+                    200,
+                    http.send(WebRequest.of("POST", url, "application/json", body))
+                            .status());
+        }
+    }
+
+    @Test
     void issueWritesPkcs12AndWarnsWhileFleetIsOpen() throws Exception {
         try (var cluster = new SecureMembers(root, 1, "--max-cluster-version=3")) {
             Path out = root.resolve("alice");
@@ -196,7 +295,7 @@ class CertCommandsTest {
             Map<String, String> v2 = cluster.env();
             v2.put("ETCDCTL_API", "2");
             assertFails("needs a password", run(v2, "", issue));
-            assertEquals("", run(v2, "pw\n", issue).err());
+            assertEquals(List.of(), warningsButForTheList(run(v2, "pw\n", issue)));
             assertTrue(KeyStore.getInstance(out.resolve("client.p12").toFile(), "pw".toCharArray())
                     .isKeyEntry("alice"));
             assertEquals(Set.of("ca.pem", "client.p12"), Set.of(out.toFile().list()));
@@ -207,10 +306,19 @@ class CertCommandsTest {
                 assertTrue(run(v2, "pw\n", issue).err().contains("fleet units as root"), line);
             }
             assertSucceeds(run(v2, "", "role remove guest"));
-            assertEquals("", run(v2, "pw\n", issue).err());
+            assertEquals(List.of(), warningsButForTheList(run(v2, "pw\n", issue)));
 
             assertFails("needs cluster version 4", run(v2, "", "cert revoke alice"));
+            assertFails("from cluster version 5", run(v2, "", "cert list"));
+            assertFails("cannot use --no-cn", run(v2, "", "cert issue shared --no-cn --out " + root.resolve("shared")));
+            assertFalse(Files.exists(root.resolve("shared")));
         }
+    }
+
+    private static List<String> warningsButForTheList(CommandLine issued) {
+        assertSucceeds(issued);
+        assertTrue(issued.err().contains("cert list may not show it"), issued.err());
+        return issued.err().lines().filter(line -> !line.contains("cert list")).toList();
     }
 
     private static Map<String, String> env(Path files, Place member) {

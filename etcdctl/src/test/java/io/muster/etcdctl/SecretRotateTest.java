@@ -222,6 +222,47 @@ class SecretRotateTest {
     }
 
     @Test
+    void membersAndProxiesRefuseTheSecretThatWasReplacedInOneStep() throws Exception {
+        try (var cluster = new SecureMembers(root, 2)) {
+            Place proxy = cluster.startProxy();
+            List<Place> servers = List.of(cluster.members.getFirst(), cluster.members.getLast(), proxy);
+            awaitInHistory(servers, "settled=" + cluster.ring);
+            String next = cluster.ok("secret new");
+            Files.writeString(cluster.secretFile, next);
+            for (Place server : servers) {
+                DurableFile.write(server.secretFile(), next, DurableFile.OWNER_ONLY);
+            }
+            awaitInHistory(servers, "dropped=" + cluster.ring);
+
+            Path old = Files.writeString(root.resolve("old"), cluster.ring.reveal() + next);
+            for (Place server : servers) {
+                DurableFile.write(server.secretFile(), cluster.ring.reveal(), DurableFile.OWNER_ONLY);
+            }
+            cluster.stop(cluster.members.getLast());
+            cluster.start(cluster.members.getLast());
+
+            for (Place server : servers) {
+                Eventually.await(
+                        "a write",
+                        () -> v2(server, cluster.secretFile, "set /k v").exitCode() == 0);
+                assertNotEquals(0, v2(server, old, "get /k").exitCode());
+                assertNowhereIn(server.dataDir(), ClusterSecret.parse(next));
+            }
+            String report = cluster.run("doctor --endpoints=" + proxy.url()).out();
+            assertTrue(report.contains("a rotation has dropped"), report);
+        }
+    }
+
+    private static void awaitInHistory(List<Place> servers, String line) {
+        for (Place server : servers) {
+            Path history = server.dataDir().resolve("secret-history");
+            Eventually.await(
+                    line,
+                    () -> Files.exists(history) && Files.readAllLines(history).contains(line));
+        }
+    }
+
+    @Test
     void goesOnWithoutADeadProxyWhichFollowsLaterAndAdmitsMembersWithEitherSecret() throws Exception {
         try (var cluster = new SecureMembers(root, 1)) {
             Place proxy = cluster.startProxy();
@@ -283,7 +324,7 @@ class SecretRotateTest {
         return count;
     }
 
-    private static WebClient holder(SecureMembers cluster) throws UnusableTls {
+    static WebClient holder(SecureMembers cluster) throws UnusableTls {
         return BootstrapHttp.toPeers(ClientTls.of(
                 SecretTls.ofClient(new SecretSettings(cluster.secretFile, false), new CertifiedClient.Holder())));
     }

@@ -6,6 +6,8 @@ import io.muster.common.flags.Durations;
 import io.muster.common.flags.Flag;
 import io.muster.common.os.Reason;
 import io.muster.common.secret.CertifiedClient;
+import io.muster.common.secret.LocalTls;
+import io.muster.common.tls.Pem;
 import io.muster.common.tls.TlsIdentity;
 import io.muster.common.tls.UnusableTls;
 import io.muster.etcdctl.v3.GoText;
@@ -14,6 +16,8 @@ import io.muster.etcdctl.v3.Invocation;
 import io.muster.member.cluster.CertificateProtocol;
 import io.muster.member.cluster.CertificateProtocol.CertificateName;
 import io.muster.member.cluster.CertificateProtocol.IssueTerms;
+import io.muster.member.cluster.CertificateProtocol.NewCertificate;
+import io.muster.member.cluster.CertificateProtocol.Recorded;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +25,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /// `cert issue`. It signs locally, but a member must tell the name's generation.
 final class CertIssue {
@@ -32,7 +37,10 @@ final class CertIssue {
             "pkcs12",
             "write ca.pem and client.p12 for a browser; asks for a password, or reads it from standard input");
 
-    static final List<Flag> FLAGS = List.of(OUT, TTL, PKCS12);
+    private static final Flag NO_CN = Flag.toggle(
+            "no-cn", "keep the name out of the CN, as etcd's grpc-proxy requires; the certificate selects no user");
+
+    static final List<Flag> FLAGS = List.of(OUT, TTL, PKCS12, NO_CN);
 
     private CertIssue() {}
 
@@ -43,12 +51,18 @@ final class CertIssue {
             throw Invocation.usage("cert issue needs a directory for the files; give --out");
         }
         Duration lifetime = lifetime(run.line().text(TTL));
+        boolean hasCn = !run.line().isSet(NO_CN);
+        requireUnambiguous(new CertifiedClient.User(client.name(), 0, hasCn));
         HolderClient holder = HolderClient.open(run);
         String password = run.line().isSet(PKCS12) ? password(run) : null;
         IssueTerms terms = CertVerbs.post(holder, CertificateProtocol.TERMS, client, IssueTerms.class);
+        if (!hasCn) {
+            // Release 0.3.0 would accept the certificate after its revocation. Only later ones keep the list.
+            var _ = CertList.fetch(holder, "--no-cn");
+        }
         var secrets = IssuingSecrets.find(holder, terms.secrets());
         TlsIdentity identity = secrets.newestFirst()
-                .issue(new CertifiedClient.User(client.name(), terms.generation()), Instant.now(), lifetime);
+                .issue(new CertifiedClient.User(client.name(), terms.generation(), hasCn), Instant.now(), lifetime);
         try (var directory = CertDirectory.open(Files.createDirectories(Path.of(out)))) {
             directory.requireFreeFor(client.name());
             directory.requireIssuerIn(secrets.known());
@@ -64,6 +78,9 @@ final class CertIssue {
                 .out()
                 .print("Issued a certificate for " + client.name() + " in " + out + ", valid until "
                         + identity.certificate().getNotAfter().toInstant() + "\n");
+        record(holder, identity).ifPresent(obstacle -> run.host()
+                .printError("Warning: the certificate is valid, but cert list may not show it until its renewal: "
+                        + obstacle));
         secrets.warning().ifPresent(warning -> run.host().printError("Warning: " + warning));
         if (terms.controlsFleet()) {
             run.host()
@@ -72,6 +89,29 @@ final class CertIssue {
                             + " and deny this user and the guest role write access to /_coreos.com/fleet");
         }
         return ExitCode.OK;
+    }
+
+    private static void requireUnambiguous(CertifiedClient.User user) throws CommandFailure {
+        if (user.resemblesHolder()) {
+            throw Invocation.usage("invalid name " + GoText.quote(user.name())
+                    + "; members of release 0.3.0 would take it for a holder of the cluster secret, so choose another");
+        }
+        if (!user.hasCn() && user.name().equals(LocalTls.USER)) {
+            throw Invocation.usage(
+                    "a certificate with --no-cn selects no user, so it cannot be named root; choose another name");
+        }
+    }
+
+    /// Returns why the cluster's list may lack the certificate.
+    private static Optional<String> record(HolderClient holder, TlsIdentity identity) {
+        try {
+            var issued = new NewCertificate(Pem.text(identity.certificate()));
+            return Optional.of(CertVerbs.post(holder, CertificateProtocol.RECORD, issued, Recorded.class)
+                            .obstacle())
+                    .filter(obstacle -> !obstacle.isEmpty());
+        } catch (CommandFailure e) {
+            return Optional.of(CertList.reason(e));
+        }
     }
 
     private static Duration lifetime(String text) throws CommandFailure {

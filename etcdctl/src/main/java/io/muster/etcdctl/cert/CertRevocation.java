@@ -32,6 +32,8 @@ record CertRevocation(Host host, V3Options options, CertificateName client, Enfo
         CertificateName client = CertVerbs.name(run);
         HolderClient holder = HolderClient.open(run);
         Enforced committed = CertVerbs.post(holder, CertificateProtocol.REVOKE, client, Enforced.class);
+        // Afterwards, so that the check can neither delay nor prevent the revocation.
+        NameCheck.doubt(holder, client.name()).ifPresent(doubt -> run.host().printError("Warning: " + doubt));
         return new CertRevocation(run.host(), holder.options(), client, committed).confirmAll();
     }
 

@@ -10,6 +10,7 @@ import io.muster.common.secret.CertifiedClient;
 import io.muster.etcdctl.v3.GoText;
 import io.muster.etcdctl.v3.HolderClient;
 import io.muster.etcdctl.v3.Invocation;
+import io.muster.etcdctl.v3.Printer.Format;
 import io.muster.etcdctl.v3.V3Command;
 import io.muster.etcdctl.v3.V3Options;
 import io.muster.keyspace.wire.MessageJson;
@@ -25,11 +26,11 @@ public final class CertVerbs {
 
     private CertVerbs() {}
 
-    // Method references would load the last two commands for every v3 line.
+    // Method references would load the other commands for every v3 line.
     public static V3Command group() {
         return V3Command.group(
                 "cert",
-                "issue, renew and revoke client certificates of a cluster secret",
+                "issue, list, renew and revoke client certificates of a cluster secret",
                 V3Command.leaf(
                                 "issue",
                                 "write ca.pem, cert.pem and key.pem for a client",
@@ -37,6 +38,13 @@ public final class CertVerbs {
                                 CertIssue.FLAGS,
                                 CertIssue::run)
                         .printingText(),
+                V3Command.leaf(
+                                "list",
+                                "show each name's latest certificate: name, secret, issued, expires, state",
+                                "",
+                                List.of(),
+                                run -> CertList.run(run))
+                        .printing(Format.SIMPLE, Format.TABLE, Format.JSON),
                 V3Command.leaf(
                                 "renew",
                                 "replace a valid certificate and its key; needs no secret",

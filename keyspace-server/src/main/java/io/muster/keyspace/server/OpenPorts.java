@@ -42,6 +42,8 @@ record OpenPorts(ServerConfig config, ServerTlsSetup tls) {
             }
             if (secret.file().isUnusable()) {
                 warnings.add(Exposure.UNUSABLE_SECRET.warning());
+            } else if (secret.file().hasDroppedSecret()) {
+                warnings.add(Exposure.DROPPED_SECRET.warning());
             }
         });
         return warnings;

@@ -11,6 +11,8 @@ import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.condition.JobStatus;
 import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.member.Member;
+import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -86,6 +88,17 @@ final class SecretUpkeep implements AutoCloseable {
                 status.guard(() -> tls.clientPorts().forEach(ServerTls::closeExpired)), 1, 1, TimeUnit.SECONDS);
     }
 
+    /// For a member: has a quorum confirm each secret that replaces the previous ones.
+    void confirmWith(Member member) {
+        file.history().ifPresent(history -> {
+            var _ = timer.scheduleWithFixedDelay(
+                    status.guard(new SecretConfirmation(history, member)),
+                    0,
+                    INTERVAL.toMillis(),
+                    TimeUnit.MILLISECONDS);
+        });
+    }
+
     /// Applies all changes so far.
     synchronized void apply() {
         SecretRing ring = file.current();
@@ -106,13 +119,14 @@ final class SecretUpkeep implements AutoCloseable {
     @Override
     public void close() {
         timer.close();
+        saveHistory();
     }
 
     // An exception would end the schedule.
     private void applyOrLog() {
         try {
             apply();
-            status.succeeded();
+            saveHistory();
         } catch (RuntimeException e) {
             LOG.error("cannot apply a change of the cluster secret or a revocation", e);
             status.failedSeverely(
@@ -122,11 +136,26 @@ final class SecretUpkeep implements AutoCloseable {
         }
     }
 
+    private void saveHistory() {
+        try {
+            if (file.history().isPresent()) {
+                file.history().get().save();
+            }
+            status.succeeded();
+        } catch (IOException e) {
+            LOG.debug("cannot record the dropped cluster secrets", e);
+            status.failed(
+                    "cannot record the cluster secret's fingerprint in the data directory, so a restart may accept a dropped secret",
+                    "check the directory's permissions and its disk");
+        }
+    }
+
     private void refuseRevoked(X509Certificate shown, boolean knowsEnough) throws CertificateException {
-        if (!(CertifiedClient.of(shown).orElse(null) instanceof CertifiedClient.User(String name, long generation))) {
+        if (!(CertifiedClient.of(shown).orElse(null) instanceof CertifiedClient.User user)) {
             return;
         }
-        if (generation < generations.get().getOrDefault(name, 0L)) {
+        String name = user.name();
+        if (user.generation() < generations.get().getOrDefault(name, 0L)) {
             throw new CertificateException(
                     "the certificate of " + name + " is revoked; get a new one with etcdctl cert issue");
         }

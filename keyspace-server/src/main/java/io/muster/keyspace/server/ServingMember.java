@@ -138,6 +138,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         new CertificateMeters(tls::expiries).bindTo(meters);
         Optional<SecretUpkeep> secret = SecretUpkeep.begin(
                 config, tls, () -> member.cluster().revocations().generations(), member::hasCaughtUp, conditions);
+        secret.ifPresent(upkeep -> upkeep.confirmWith(member));
         // Lets the member catch up before its first client arrives. If this fails, ReadyLog tries again.
         if (secret.isPresent()) {
             var _ = member.keyspace().barrier();

@@ -278,6 +278,8 @@ class CertificateRoutesTest {
                 CertificateProtocol.TERMS,
                 CertificateProtocol.REVOKE,
                 CertificateProtocol.ENFORCE,
+                CertificateProtocol.RECORD,
+                CertificateProtocol.LIST,
                 RotationProtocol.MEMBERS,
                 RotationProtocol.REPORT,
                 RotationProtocol.PUSH,

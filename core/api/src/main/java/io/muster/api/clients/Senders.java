@@ -1,6 +1,6 @@
 package io.muster.api.clients;
 
-import io.muster.common.tls.SubjectNames;
+import io.muster.common.secret.CertifiedClient;
 import io.muster.http.tls.RequestCertificates;
 import io.muster.http.tls.ServerTls;
 import io.muster.traffic.Sender;
@@ -54,9 +54,7 @@ public final class Senders {
     }
 
     private static Sender of(EndPoint endPoint, Optional<X509Certificate> certificate, String hops) {
-        String name = certificate
-                .flatMap(shown -> SubjectNames.commonName(shown.getSubjectX500Principal()))
-                .orElse("");
+        String name = certificate.flatMap(CertifiedClient::displayName).orElse("");
         InetAddress remote = endPoint.getRemoteSocketAddress() instanceof InetSocketAddress inet
                 ? inet.getAddress()
                 : InetAddress.getLoopbackAddress();

@@ -1,5 +1,6 @@
 package io.muster.api.v2;
 
+import io.muster.api.clients.CertificateRecorder;
 import io.muster.api.v2.MessageRoutes.Denial;
 import io.muster.common.admission.Audience;
 import io.muster.common.cluster.Feature;
@@ -17,19 +18,26 @@ import io.muster.http.tls.RequestCertificates;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.access.Access;
+import io.muster.keyspace.membership.IssuedCertificate;
 import io.muster.keyspace.membership.Revocations;
 import io.muster.member.MemberView;
 import io.muster.member.cluster.CertificateProtocol;
+import io.muster.member.cluster.CertificateProtocol.CertificateList;
 import io.muster.member.cluster.CertificateProtocol.CertificateName;
 import io.muster.member.cluster.CertificateProtocol.Enforced;
 import io.muster.member.cluster.CertificateProtocol.Generations;
 import io.muster.member.cluster.CertificateProtocol.GenerationsQuery;
 import io.muster.member.cluster.CertificateProtocol.IssueTerms;
+import io.muster.member.cluster.CertificateProtocol.ListedCertificate;
+import io.muster.member.cluster.CertificateProtocol.NewCertificate;
+import io.muster.member.cluster.CertificateProtocol.Recorded;
 import io.muster.member.cluster.CertificateProtocol.RenewalOrder;
 import io.muster.member.cluster.CertificateProtocol.RenewedCertificate;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PublicKey;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
@@ -37,8 +45,11 @@ import java.security.spec.ECPublicKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import javax.crypto.KeyAgreement;
 import org.eclipse.jetty.server.Request;
 import org.slf4j.Logger;
@@ -70,6 +81,8 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
                 COMMAND,
                 CertificateName.class,
                 (of, _) -> enforce(current().generation(of.name())));
+        routes.add(CertificateProtocol.RECORD, holders, COMMAND, NewCertificate.class, (issued, _) -> record(issued));
+        routes.add(CertificateProtocol.LIST, holders, COMMAND, GenerationsQuery.class, (_, _) -> list());
         routes.add(CertificateProtocol.RENEW, Audience.ANYONE, COMMAND, RenewalOrder.class, this::renew);
     }
 
@@ -95,6 +108,39 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
                         .filter(user -> access.allows(user, unit, true, false))
                         .isPresent();
         return writes && member.survey().find(Key.of(FLEET + "/machines")).isPresent();
+    }
+
+    private Recorded record(NewCertificate issued) throws Denial {
+        try {
+            X509Certificate certificate = Pem.certificate(issued.certificate().getBytes(StandardCharsets.UTF_8));
+            return new Recorded(
+                    new CertificateRecorder(member).record(certificate).orElse(""));
+        } catch (CertificateException _) {
+            throw new Denial(400, "the certificate is malformed; use etcdctl cert issue");
+        }
+    }
+
+    private CertificateList list() throws Denial {
+        Revocations revocations = current();
+        Optional<String> unavailable = new CertificateRecorder(member).unavailable();
+        if (unavailable.isPresent()) {
+            throw new Denial(409, unavailable.get());
+        }
+        List<ListedCertificate> listed = new ArrayList<>();
+        member.cluster()
+                .clients()
+                .issued()
+                .forEach((name, each) -> listed.add(new ListedCertificate(
+                        name,
+                        each.issuer(),
+                        each.generation(),
+                        each.issued().getEpochSecond(),
+                        each.expires().getEpochSecond())));
+        return new CertificateList(
+                listed,
+                revocations.generations(),
+                secret.file().current().fingerprints(),
+                secret.clock().instant().getEpochSecond());
     }
 
     private Enforced revoke(String name) throws Denial {
@@ -163,13 +209,32 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
                             + " current key; upgrade etcdctl, or renew at the URL of a member");
         }
         Duration lifetime = Duration.between(from, until).minus(DerivedCa.BACKDATING);
-        X509Certificate renewed = ca.issue(new CertifiedClient.User(user.name(), generation), key, now, lifetime);
+        X509Certificate renewed =
+                ca.issue(new CertifiedClient.User(user.name(), generation, user.hasCn()), key, now, lifetime);
         LOG.info("renewed {} until {}", subject, renewed.getNotAfter().toInstant());
         Rotation rotation = new RotationFile(secret.file()).state();
+        recordRenewal(user.name(), renewed, ca, rotation);
         return new RenewedCertificate(
                 Pem.text(renewed),
                 ring.trusted(DerivedCa.Port.CLIENT).stream().map(Pem::text).toList(),
                 rotation.underWay() && rotation.from().equals(ca.fingerprint()));
+    }
+
+    // An instance that still renews with the old secret must not hide its name's certificate from the new one.
+    private void recordRenewal(String name, X509Certificate renewed, DerivedCa ca, Rotation rotation) {
+        var recorder = new CertificateRecorder(member);
+        boolean replaced = recorder.listed(name)
+                .map(IssuedCertificate::issuer)
+                .filter(issuer -> !issuer.equals(ca.fingerprint())
+                        && rotation.fingerprints().contains(issuer))
+                // In a rotation by hand, the order of the lines does not tell which secret is new.
+                .filter(issuer -> !rotation.underWay() || issuer.equals(rotation.to()))
+                .isPresent();
+        if (!replaced && recorder.unavailable().isEmpty()) {
+            recorder.record(renewed)
+                    .ifPresent(
+                            obstacle -> LOG.warn("etcdctl cert list may lack the renewal of {}: {}", name, obstacle));
+        }
     }
 
     private static String proof(Exchange exchange) {

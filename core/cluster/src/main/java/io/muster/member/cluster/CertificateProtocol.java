@@ -28,7 +28,34 @@ public final class CertificateProtocol {
     /// The query parameter of [#RENEW] with a `RenewalProof`. It is required if a proxy's CA is not the client's.
     public static final String PROOF = "proof";
 
+    /// Takes a [NewCertificate], adds it to the list, and returns [Recorded]. Release 0.3.0 lacks it.
+    public static final String RECORD = "/muster/cert/record";
+
+    /// Takes a [GenerationsQuery], and returns a [CertificateList]. Release 0.3.0 lacks it.
+    public static final String LIST = "/muster/cert/list";
+
     private CertificateProtocol() {}
+
+    /// A client certificate in PEM.
+    public record NewCertificate(String certificate) {}
+
+    /// The result of [#RECORD].
+    ///
+    /// @param obstacle why the list lacks the certificate; empty if it has it
+    public record Recorded(String obstacle) {}
+
+    /// What the cluster knows about its client certificates.
+    ///
+    /// @param generations the current generation of each name that has been revoked
+    /// @param secrets the fingerprints of the secrets that the member trusts
+    /// @param now the member's time, in seconds since the epoch
+    public record CertificateList(
+            List<ListedCertificate> certificates, Map<String, Long> generations, List<String> secrets, long now) {}
+
+    /// The latest certificate of a name. Times are in seconds since the epoch.
+    ///
+    /// @param secret the fingerprint of the secret that has issued it
+    public record ListedCertificate(String name, String secret, long generation, long issued, long expires) {}
 
     /// A request without parameters.
     public record GenerationsQuery() {}
@@ -36,7 +63,7 @@ public final class CertificateProtocol {
     /// The current generation of each name that has been revoked.
     public record Generations(Map<String, Long> generations) {}
 
-    /// The CN of client certificates.
+    /// The name of client certificates.
     public record CertificateName(String name) {
         public CertificateName {
             if (!CertifiedClient.User.isName(name)) {

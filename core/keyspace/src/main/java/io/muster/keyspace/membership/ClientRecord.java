@@ -1,5 +1,6 @@
 package io.muster.keyspace.membership;
 
+import java.util.Comparator;
 import org.pcollections.PSortedMap;
 import org.pcollections.PSortedSet;
 import org.pcollections.TreePMap;
@@ -23,10 +24,22 @@ public record ClientRecord(
             case ClientChange.SetLimit(String name, int perSecond) ->
                 new ClientRecord(perSecond == 0 ? limits.minus(name) : put(limits, name, perSecond), issued, reserved);
             case ClientChange.RecordIssue(String name, IssuedCertificate certificate) ->
-                new ClientRecord(limits, put(issued, name, certificate), reserved);
+                new ClientRecord(limits, put(roomFor(name, certificate), name, certificate), reserved);
             case ClientChange.Reserve(String directory, boolean closed) ->
                 new ClientRecord(limits, issued, closed ? reserved.plus(directory) : reserved.minus(directory));
         };
+    }
+
+    // A full list drops the certificate that expired first.
+    private PSortedMap<String, IssuedCertificate> roomFor(String name, IssuedCertificate added) {
+        if (issued.size() < MAX_NAMES || issued.containsKey(name)) {
+            return issued;
+        }
+        return issued.entrySet().stream()
+                .filter(entry -> entry.getValue().expires().isBefore(added.issued()))
+                .min(Comparator.comparing(entry -> entry.getValue().expires()))
+                .map(entry -> issued.minus(entry.getKey()))
+                .orElse(issued);
     }
 
     private static <V> PSortedMap<String, V> put(PSortedMap<String, V> map, String name, V value) {

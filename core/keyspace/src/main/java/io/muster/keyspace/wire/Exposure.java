@@ -31,6 +31,10 @@ public enum Exposure {
             "secret-file",
             "--cluster-secret-file is missing or invalid, so the previous secrets stay trusted and the next start will fail",
             "correct the file; the server's log names the cause"),
+    DROPPED_SECRET(
+            "secret-dropped",
+            "--cluster-secret-file has a secret that a rotation has dropped; the server refuses it, and its next start may fail",
+            "put the current secret into the file, and into whatever has written it (docs/operate/rotation.md)"),
     TRANSITION(
             "secret-transition",
             "--cluster-secret-transition allows connections without TLS, and joins without the secret",

@@ -158,6 +158,24 @@ class ClusterRecordTest {
     }
 
     @Test
+    void fullListOfCertificatesReplacesOnlyAnExpiredOne() {
+        ClientRecord clients = ClientRecord.NONE;
+        for (int i = 0; i < ClientRecord.MAX_NAMES; i++) {
+            clients = clients.apply(issue("app" + i, 0, i == 7 ? 10 : 100));
+        }
+
+        assertEquals(clients, clients.apply(issue("early", 5, 100)));
+        ClientRecord later = clients.apply(issue("late", 20, 100));
+        assertEquals(clients.issued().minus("app7"), later.issued().minus("late"));
+        assertEquals(ClientRecord.MAX_NAMES, later.issued().size());
+    }
+
+    private static ClientChange issue(String name, long issued, long expires) {
+        return new ClientChange.RecordIssue(
+                name, new IssuedCertificate("abcd", 0, Instant.ofEpochSecond(issued), Instant.ofEpochSecond(expires)));
+    }
+
+    @Test
     void fullListOfRevocationsTakesOnlyKnownNames() {
         for (int i = 0; i < Revocations.MAX_NAMES; i++) {
             apply(new Command.RevokeCertificates("app" + i));

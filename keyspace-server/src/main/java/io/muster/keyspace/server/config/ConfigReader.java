@@ -57,7 +57,10 @@ final class ConfigReader {
             refuseSharedPorts(addresses);
         }
         TlsConfig tls = new TlsFlags(values, faults)
-                .read(addresses.listenOutside(), mode() == ServerMode.PROXY ? List.of() : addresses.listenPeers());
+                .read(
+                        addresses.listenOutside(),
+                        mode() == ServerMode.PROXY ? List.of() : addresses.listenPeers(),
+                        location.map(DataLocation::dataDir));
         long minFreeBytes = values.bytes("min-free-bytes");
         ProxySettings proxy = proxy();
         Optional<JoinSettings> join = JoinSettings.read(values, tls, faults::add);

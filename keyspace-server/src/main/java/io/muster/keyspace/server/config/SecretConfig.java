@@ -4,9 +4,11 @@ import io.muster.api.Dialect;
 import io.muster.common.etcd.HostList;
 import io.muster.common.etcd.SecretFlags;
 import io.muster.common.secret.CertifiedClient;
+import io.muster.common.secret.SecretFile;
 import io.muster.common.secret.SecretSettings;
 import io.muster.common.secret.SecretTls;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,7 +30,9 @@ public record SecretConfig(
     static final String TRANSITION = "cluster-secret-transition";
 
     /// Empty without a secret. It reads no files.
-    static Optional<SecretConfig> read(FlagValues values, Consumer<String> faults) {
+    ///
+    /// @param dataDir empty if its flags are invalid
+    static Optional<SecretConfig> read(FlagValues values, Optional<Path> dataDir, Consumer<String> faults) {
         Path file = values.path(FILE);
         List<String> hosts = HostList.parse(values.text(HOSTS));
         if (file == null) {
@@ -68,7 +72,10 @@ public record SecretConfig(
             refusePlainUrls(values, faults);
         }
         return Optional.of(new SecretConfig(
-                new SecretSettings(file, transition),
+                new SecretSettings(
+                        dataDir.map(data -> new SecretFile(file, data)).orElseGet(() -> new SecretFile(file)),
+                        transition,
+                        InstantSource.system()),
                 hosts,
                 values.count("cluster-size"),
                 values.path("local-tls-dir")));

@@ -42,9 +42,9 @@ record TlsFlags(FlagValues values, List<String> faults) {
     /// Reads all TLS flags.
     ///
     /// @param peers the peer URLs that this server listens on
-    TlsConfig read(List<ServerUrl> clients, List<ServerUrl> peers) {
+    TlsConfig read(List<ServerUrl> clients, List<ServerUrl> peers, Optional<Path> dataDir) {
         TlsProtocols protocols = new TlsProtocolFlags(values, faults).read();
-        Optional<SecretConfig> secret = SecretConfig.read(values, faults::add);
+        Optional<SecretConfig> secret = SecretConfig.read(values, dataDir, faults::add);
         var ofSecret = new TlsSettings(null, null, true, false, TlsRules.of(protocols));
         TlsSettings ofClients = secret.isPresent() ? ofSecret : read("client", "", clients, protocols);
         TlsSettings ofPeers = secret.isPresent() ? ofSecret : read("peer", "peer-", peers, protocols);

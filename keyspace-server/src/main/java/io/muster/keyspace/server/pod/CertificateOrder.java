@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -78,6 +79,12 @@ record CertificateOrder(String name, String secret, Duration lifetime, long afte
                     "the Secret " + secret + " was not created by this cluster, so it gets no certificate for " + name,
                     "delete it, or name another Secret in tls.certificates");
         }
+        var user = new CertifiedClient.User(name, generation);
+        if (user.resemblesHolder()) {
+            return new Plan.Refuse(
+                    "members of release 0.3.0 would take the name " + name + " for a holder of the cluster secret",
+                    "choose another name in tls.certificates");
+        }
         // Whoever has stolen the certificate may still be able to read the Secret.
         if (generation > afterRevocation) {
             return new Plan.Refuse(
@@ -85,7 +92,6 @@ record CertificateOrder(String name, String secret, Duration lifetime, long afte
                     "remove it from tls.certificates, or add afterRevocation: \"" + generation
                             + "\" there to issue it again");
         }
-        var user = new CertifiedClient.User(name, generation);
         if (stored.isPresent() && isCurrent(stored.get(), ring, user, now)) {
             return new Plan.Keep();
         }
@@ -97,10 +103,14 @@ record CertificateOrder(String name, String secret, Duration lifetime, long afte
                 KEY, Pem.text(identity.key())));
     }
 
+    /// The certificate in the values of a Secret.
+    static X509Certificate certificateIn(Map<String, String> values) throws CertificateException {
+        return Pem.certificate(values.getOrDefault(CERTIFICATE, "").getBytes(StandardCharsets.UTF_8));
+    }
+
     private boolean isCurrent(KubernetesSecret stored, SecretRing ring, CertifiedClient.User user, Instant now) {
         try {
-            X509Certificate certificate =
-                    Pem.certificate(stored.value(CERTIFICATE).getBytes(StandardCharsets.UTF_8));
+            X509Certificate certificate = certificateIn(stored.values());
             List<X509Certificate> trusted = ring.trusted(DerivedCa.Port.CLIENT);
             certificate.verify(trusted.getFirst().getPublicKey());
             Collection<? extends Certificate> cas = CertificateFactory.getInstance("X.509")

@@ -4,6 +4,7 @@ import io.muster.common.etcd.ClusterSecret;
 import io.muster.common.os.Reason;
 import io.muster.common.secret.SecretFile;
 import io.muster.common.secret.SecretRing;
+import io.muster.common.tls.UnusableTls;
 import io.muster.host.process.StartFailure;
 import io.muster.host.process.StopSignal;
 import io.muster.keyspace.server.bootstrap.StartProgress;
@@ -97,7 +98,7 @@ public final class PodSecret {
             Optional<KubernetesSecret> stored = api.secret(pod.generatedSecret());
             if (stored.isPresent()) {
                 // The kubelet may take a minute to mount a new Secret.
-                return preload(stored.get(), file);
+                return preload(stored.get().value(KEY), file);
             }
             Optional<String> objection = record.objectionToSecret(volume(record.dataDir()));
             if (objection.isPresent()) {
@@ -109,18 +110,17 @@ public final class PodSecret {
             }
             LoggerFactory.getLogger(PodSecret.class)
                     .info("created the Secret {} with a new cluster secret; keep a copy of it", pod.generatedSecret());
-            file.preload(ring);
-            return Optional.empty();
+            return preload(ring.reveal(), file);
         } catch (IOException e) {
             return Optional.of("cannot use the Kubernetes API at " + pod.api() + ": " + Reason.of(e));
         }
     }
 
-    private static Optional<String> preload(KubernetesSecret stored, SecretFile file) {
+    private static Optional<String> preload(String text, SecretFile file) {
         try {
-            file.preload(SecretRing.parse(stored.value(KEY)));
+            file.preload(text);
             return Optional.empty();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | UnusableTls e) {
             return Optional.of("cannot use its key " + KEY + ": " + e.getMessage());
         }
     }

@@ -1,6 +1,8 @@
 package io.muster.keyspace.server.pod;
 
+import io.muster.api.clients.CertificateRecorder;
 import io.muster.common.os.Reason;
+import io.muster.common.secret.DerivedCa;
 import io.muster.common.secret.SecretFile;
 import io.muster.common.secret.SecretSettings;
 import io.muster.keyspace.condition.BackgroundJob;
@@ -10,7 +12,10 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.pod.CertificateOrder.Plan;
 import io.muster.member.Member;
 import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +110,10 @@ public final class SecretWriter implements AutoCloseable {
             long generation = member.cluster().revocations().generation(order.name());
             return switch (order.plan(
                     stored, secret.file().current(), generation, secret.clock().instant())) {
-                case Plan.Keep _ -> Optional.empty();
+                case Plan.Keep _ -> {
+                    list(order, stored.orElseThrow().values());
+                    yield Optional.empty();
+                }
                 case Plan.Refuse refusal -> Optional.of(refusal);
                 case Plan.Write(Map<String, String> values) -> {
                     if (!(stored.isPresent()
@@ -114,11 +122,25 @@ public final class SecretWriter implements AutoCloseable {
                         throw new IOException("it has changed meanwhile");
                     }
                     LOG.info("wrote a certificate for {} to the Secret {}", order.name(), order.secret());
+                    list(order, values);
                     yield Optional.empty();
                 }
             };
-        } catch (IOException e) {
+        } catch (IOException | CertificateException e) {
             return Optional.of(failure("cannot keep the certificate in the Secret " + order.secret() + " current", e));
+        }
+    }
+
+    // Each round repeats this, which covers a failure, and a certificate from before the cluster kept a list.
+    private void list(CertificateOrder order, Map<String, String> values) throws CertificateException {
+        X509Certificate certificate = CertificateOrder.certificateIn(values);
+        Instant issued = certificate.getNotBefore().toInstant().plus(DerivedCa.BACKDATING);
+        var recorder = new CertificateRecorder(member);
+        if (recorder.listed(order.name())
+                .filter(listed -> !listed.issued().isBefore(issued))
+                .isEmpty()) {
+            recorder.record(certificate)
+                    .ifPresent(obstacle -> LOG.debug("cannot list the certificate of {}: {}", order.name(), obstacle));
         }
     }
 
@@ -132,7 +154,7 @@ public final class SecretWriter implements AutoCloseable {
         }
     }
 
-    private static Plan.Refuse failure(String attempt, IOException cause) {
+    private static Plan.Refuse failure(String attempt, Exception cause) {
         return new Plan.Refuse(
                 attempt + ": " + Reason.of(cause), "check the Kubernetes API, and the chart's Role and values");
     }

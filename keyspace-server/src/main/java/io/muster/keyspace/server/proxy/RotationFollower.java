@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,9 @@ public final class RotationFollower implements MemberPoller.Task {
     public void poll(PolledMember member) throws IOException, InterruptedException {
         Rotation before = file.state();
         try {
-            follow(report(member), member);
+            Rotation theirs = report(member);
+            follow(theirs, member);
+            confirm(theirs);
         } catch (FileSystemException e) {
             writable = false;
             throw e;
@@ -49,6 +52,12 @@ public final class RotationFollower implements MemberPoller.Task {
             LOG.info("proxy: followed {} to the cluster secrets {}", member.endpoint(), file.state());
             var _ = report(member);
         }
+    }
+
+    private void confirm(Rotation theirs) {
+        file.file().history().ifPresent(history -> history.unsettled()
+                .filter(own -> Set.copyOf(own.fingerprints()).equals(Set.copyOf(theirs.fingerprints())))
+                .ifPresent(history::confirm));
     }
 
     private Rotation report(PolledMember member) throws IOException, InterruptedException {

@@ -58,6 +58,11 @@ public record RotationFile(SecretFile file) {
                 throw new IOException(file.path() + " has " + state + ", and cannot change to " + step
                         + "; another rotation or an edit came first");
             }
+            if (step.stage() == Stage.ADDED
+                    && file.history().filter(past -> past.hasDropped(step.to())).isPresent()) {
+                throw new IOException("the secret " + step.to()
+                        + " was dropped before; run etcdctl secret rotate --abort, and start again");
+            }
             List<ClusterSecret> lines = new ArrayList<>();
             for (String fingerprint : step.fingerprints()) {
                 lines.add(file.current()
@@ -72,8 +77,14 @@ public record RotationFile(SecretFile file) {
             }
             write("", new SecretRing(lines).reveal());
             if (!step.underWay()) {
+                // An abort may name any fingerprint, so it drops only a secret that this file has had.
+                boolean drops =
+                        step.stage() == Stage.FINISHED || readMarker().equals(Optional.of(step.at(Stage.ADDED)));
                 writeMarker(step);
                 Files.deleteIfExists(sibling(".new"));
+                if (drops) {
+                    recordDrop(step.stage() == Stage.FINISHED ? step.from() : step.to());
+                }
             }
         }
     }
@@ -141,10 +152,28 @@ public record RotationFile(SecretFile file) {
         write(".rotation", step.stage() + " " + step.from() + " " + step.to() + "\n");
     }
 
+    private void recordDrop(String fingerprint) {
+        var _ = file.current();
+        file.history().ifPresent(history -> {
+            history.ended(fingerprint);
+            try {
+                history.save();
+            } catch (IOException _) {
+                // The step is taken. The server repeats the save, and reports its failure.
+            }
+        });
+    }
+
     // Without a usable marker, two lines count as the operator's, which is the safe side.
     private Optional<Rotation> readMarker() {
+        return marker(file.path());
+    }
+
+    static Optional<Rotation> marker(Path secretFile) {
         try {
-            String[] words = Files.readString(sibling(".rotation")).strip().split(" ", -1);
+            String[] words = Files.readString(Path.of(secretFile.toRealPath() + ".rotation"))
+                    .strip()
+                    .split(" ", -1);
             return words.length == 3
                     ? Optional.of(new Rotation(Stage.valueOf(words[0]), words[1], words[2]))
                     : Optional.empty();

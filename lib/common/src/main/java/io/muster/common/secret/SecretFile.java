@@ -10,6 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -17,8 +21,10 @@ import org.slf4j.LoggerFactory;
 /// secrets stay in use. May be used from any thread.
 public final class SecretFile {
     private static final int MAX_BYTES = 64 << 10;
+    private static final Pattern FORCED = Pattern.compile("(?i)[^#]*[a-z0-9]\\s*#\\s*force\\s*");
 
     private final Path path;
+    private final Optional<SecretHistory> history;
 
     // Guarded by this.
     private String stamp = "";
@@ -28,6 +34,18 @@ public final class SecretFile {
     /// Reads nothing yet.
     public SecretFile(Path path) {
         this.path = path;
+        this.history = Optional.empty();
+    }
+
+    /// A server's file, in which dropped secrets are refused. Reads nothing yet.
+    public SecretFile(Path path, Path dataDir) {
+        this.path = path;
+        this.history = Optional.of(new SecretHistory(path, dataDir));
+    }
+
+    /// Empty unless this is a server's file.
+    public Optional<SecretHistory> history() {
+        return history;
     }
 
     public Path path() {
@@ -55,12 +73,15 @@ public final class SecretFile {
         return ring;
     }
 
-    /// Uses these secrets until the file appears.
-    public synchronized void preload(SecretRing expected) {
+    /// Uses this content until the file appears.
+    ///
+    /// @throws IllegalArgumentException if it is malformed
+    /// @throws UnusableTls if it has only dropped secrets
+    public synchronized void preload(String expected) throws UnusableTls {
         // In this order, so that a file that appears meanwhile counts as a change.
         String now = stampNow();
         if (!Files.exists(path)) {
-            ring = expected;
+            ring = admit(expected);
             stamp = now;
         }
     }
@@ -80,6 +101,12 @@ public final class SecretFile {
         return unusable;
     }
 
+    /// Whether the file has a dropped secret, so that other secrets are in use.
+    public boolean hasDroppedSecret() {
+        var _ = current();
+        return history.filter(SecretHistory::isRefusing).isPresent();
+    }
+
     /// Whether every user of the machine can read the file.
     public boolean isPublic() {
         try {
@@ -92,6 +119,18 @@ public final class SecretFile {
         } catch (IOException _) {
             return false;
         }
+    }
+
+    private SecretRing admit(String text) throws UnusableTls {
+        SecretRing offered = SecretRing.parse(text);
+        if (history.isEmpty()) {
+            return offered;
+        }
+        Set<String> forced = text.lines()
+                .filter(FORCED.asMatchPredicate())
+                .flatMap(line -> SecretRing.parse(line).fingerprints().stream())
+                .collect(Collectors.toSet());
+        return history.get().admit(offered, forced);
     }
 
     private String stampNow() {
@@ -116,7 +155,7 @@ public final class SecretFile {
             }
             // Windows PowerShell redirects output as UTF-16.
             boolean utf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
-            return SecretRing.parse(new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8));
+            return admit(new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UnusableTls(failure + Reason.of(e) + "; check its path, owner and mode", e);
         } catch (IllegalArgumentException e) {

@@ -1,0 +1,123 @@
+package io.muster.etcdctl.cert;
+
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.bytes.JsonWriter;
+import io.muster.common.cluster.Feature;
+import io.muster.etcdctl.v3.HolderClient;
+import io.muster.etcdctl.v3.Invocation;
+import io.muster.keyspace.membership.ClientRecord;
+import io.muster.member.cluster.CertificateProtocol;
+import io.muster.member.cluster.CertificateProtocol.CertificateList;
+import io.muster.member.cluster.CertificateProtocol.GenerationsQuery;
+import io.muster.member.cluster.CertificateProtocol.ListedCertificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// `cert list`.
+final class CertList {
+    private static final List<String> HEADS = List.of("NAME", "SECRET", "ISSUED", "EXPIRES", "STATE");
+    private static final Duration SOON = Duration.ofDays(30);
+    private static final String REVOKED = "revoked";
+    private static final String GAPS =
+            "Note: only the latest certificate of each name is listed; earlier ones may still"
+                    + " be valid. One from etcdctl 0.3.0, or from before cluster version "
+                    + Feature.CLIENT_RECORD.version()
+                    + ", is missing until its renewal.";
+
+    /// A line of the list.
+    ///
+    /// @param certificate null for a revoked name that has no entry
+    private record Row(String name, @Nullable ListedCertificate certificate, String state) {
+        List<String> cells() {
+            return certificate == null
+                    ? List.of(name, "-", "-", "-", state)
+                    : List.of(
+                            name, certificate.secret(), time(certificate.issued()), time(certificate.expires()), state);
+        }
+
+        void writeTo(JsonWriter json) {
+            json.open().member("name", name);
+            if (certificate != null) {
+                json.member("secret", certificate.secret())
+                        .member("issued", time(certificate.issued()))
+                        .member("expires", time(certificate.expires()));
+            }
+            json.member("state", state).close();
+        }
+
+        private static String time(long epochSecond) {
+            return Instant.ofEpochSecond(epochSecond).toString();
+        }
+    }
+
+    private CertList() {}
+
+    static ExitCode run(Invocation run) throws CommandFailure {
+        run.expect(0, 0, "cert list takes no arguments");
+        CertificateList list = fetch(HolderClient.open(run), "cert list");
+        SortedMap<String, Row> byName = new TreeMap<>();
+        list.generations().keySet().forEach(name -> byName.put(name, new Row(name, null, REVOKED)));
+        list.certificates().forEach(each -> byName.put(each.name(), new Row(each.name(), each, state(each, list))));
+        List<Row> rows = List.copyOf(byName.values());
+        boolean full = list.certificates().size() >= ClientRecord.MAX_NAMES;
+        run.printer()
+                .rows(
+                        HEADS,
+                        rows.stream().map(Row::cells).toList(),
+                        json -> json.open()
+                                .member("certificates", rows, (out, row) -> row.writeTo(out))
+                                .member("full")
+                                .raw(String.valueOf(full))
+                                .close(),
+                        () -> {});
+        run.printer().warn(GAPS);
+        if (full) {
+            run.printer()
+                    .warn("Warning: the list has reached its limit of " + ClientRecord.MAX_NAMES
+                            + " names, so further ones may be missing; a new name replaces an expired one");
+        }
+        return ExitCode.OK;
+    }
+
+    static CertificateList fetch(HolderClient holder) throws CommandFailure {
+        return CertVerbs.post(holder, CertificateProtocol.LIST, new GenerationsQuery(), CertificateList.class);
+    }
+
+    /// The same, with a failure that names what needs the list.
+    static CertificateList fetch(HolderClient holder, String purpose) throws CommandFailure {
+        try {
+            return fetch(holder);
+        } catch (CommandFailure e) {
+            throw CertVerbs.failure("cannot use " + purpose + ": " + reason(e));
+        }
+    }
+
+    /// Why a request for the list has failed, for use inside a message.
+    static String reason(CommandFailure failure) {
+        return String.valueOf(failure.getMessage())
+                .replaceFirst("^Error: +", "")
+                .replace("HTTP status 404", "its release keeps no list of certificates; upgrade all members")
+                .strip();
+    }
+
+    private static String state(ListedCertificate certificate, CertificateList list) {
+        long left = certificate.expires() - list.now();
+        if (certificate.generation() < list.generations().getOrDefault(certificate.name(), 0L)) {
+            return REVOKED;
+        }
+        if (!list.secrets().contains(certificate.secret())) {
+            return "from a dropped secret";
+        }
+        if (left < 0) {
+            return "expired";
+        }
+        return left <= Math.min(SOON.toSeconds(), (certificate.expires() - certificate.issued()) / 4)
+                ? "expires soon"
+                : "valid";
+    }
+}
