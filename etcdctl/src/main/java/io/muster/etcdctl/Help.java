@@ -14,6 +14,7 @@ final class Help {
                 + "   secret            create and rotate a cluster secret\n"
                 + "   cert              issue, list, renew and revoke client certificates of a cluster secret\n"
                 + "   limit             set, remove and list request limits of users and certificates\n"
+                + "   reserved          close fleet's and locksmith's v2 keys to application certificates\n"
                 + "   help              show this help, or the help for a command\n\n"
                 + "Options:\n" + Flag.table(GlobalOptions.FLAGS)
                 + "\nEnvironment: ETCDCTL_ENDPOINTS, ETCDCTL_ENDPOINT, ETCDCTL_PEERS, ETCDCTL_DISCOVERY_SRV,\n"

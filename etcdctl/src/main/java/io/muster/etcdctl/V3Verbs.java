@@ -33,6 +33,7 @@ final class V3Verbs {
         commands.add(SecretVerbs.group());
         commands.add(CertVerbs.group());
         commands.add(LimitVerbs.group());
+        commands.add(ReservedVerbs.group());
         commands.add(doctor(terminal));
         commands.add(ofBothApis(RecoveryVerbs.CONFIRM_NEW, run -> new ConfirmNewCommand(
                         run.options().cluster(run.options().endpoints()), terminal)

@@ -1,6 +1,7 @@
 package io.muster.member;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.common.cluster.Feature;
 import io.muster.consensus.AppendStats;
 import io.muster.consensus.RaftEngine;
 import io.muster.consensus.RaftProgress;
@@ -56,6 +57,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// One running member of a cluster: the Raft engine, its keyspace, the data directory and the links to the
 /// other members. Every method may be called from any thread.
@@ -64,6 +66,7 @@ public final class Member implements MemberView, AutoCloseable {
     private final PeerPort peerPort;
     private volatile Optional<Healing> healing = Optional.empty();
     private volatile Supplier<Optional<String>> unreadiness = Optional::empty;
+    private volatile List<Key> presumedReserved = List.of();
 
     private Member(MemberParts parts, PeerPort peerPort) {
         this.peerPort = peerPort;
@@ -257,7 +260,27 @@ public final class Member implements MemberView, AutoCloseable {
         return parts.keyspace.propose(new Command.ChangeClients(change));
     }
 
-    /// Whether a linearizable request to [#keyspace] has succeeded since the start.
+    @Override
+    public List<Key> reserved() {
+        List<Key> presumed = presumedReserved;
+        boolean settled = cluster().clients().reserved().settled();
+        List<Key> recorded = MemberView.super.reserved();
+        return settled || presumed.isEmpty()
+                ? recorded
+                : Stream.concat(recorded.stream(), presumed.stream()).toList();
+    }
+
+    /// Treats directories as reserved until the cluster's reservations are settled, or the next call.
+    public void presumeReserved(List<Key> directories) {
+        presumedReserved = directories;
+    }
+
+    /// See [OwnHistory#missedBootstrap].
+    public boolean missedBootstrap() {
+        return parts.history.missedBootstrap();
+    }
+
+    @Override
     public boolean hasCaughtUp() {
         return parts.clients.hasCaughtUp();
     }
@@ -377,6 +400,11 @@ public final class Member implements MemberView, AutoCloseable {
     /// Tries to reach `Feature.MEMBER_PLAN` without the members that have never started.
     public void raiseVersionForToken() {
         parts.versions.raiseForToken();
+    }
+
+    /// The same for `Feature.CLIENT_RECORD`.
+    public void raiseVersionForClients() {
+        parts.versions.raiseWhenCurrent(Feature.CLIENT_RECORD);
     }
 
     /// Ensures soon that a restart has the present state, even without a quorum.

@@ -8,6 +8,7 @@ import io.muster.keyspace.store.Counts;
 import io.muster.keyspace.store.Survey;
 import io.muster.member.v3.V3Log;
 import io.muster.storage.SnapshotContent;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// A running member's v2 and v3 stores.
@@ -32,6 +33,18 @@ public interface MemberStores extends MemberStatus {
 
     /// Users, roles and whether access control is on, as far as this member knows.
     Access access();
+
+    /// The v2 directories that this member closes to application certificates.
+    default List<Key> reserved() {
+        return cluster().clients().reserved().directories().stream()
+                .map(Key::of)
+                .toList();
+    }
+
+    /// Whether a linearizable request to [#keyspace] has succeeded since the start.
+    default boolean hasCaughtUp() {
+        return true;
+    }
 
     /// The keyspace as this member has it a moment from now; completes on a thread that must not be
     /// held. It includes the v3 store, so call [SnapshotContent#release] afterwards.

@@ -85,8 +85,8 @@ final class CertIssue {
         if (terms.controlsFleet()) {
             run.host()
                     .printError("Warning: " + client.name()
-                            + " can run fleet units as root on every machine; to prevent that, enable v2 authentication"
-                            + " and deny this user and the guest role write access to /_coreos.com/fleet");
+                            + " can run fleet units as root on every machine; to prevent that, run etcdctl reserved"
+                            + " close, and use a name other than root that no v2 role grants fleet's keys");
         }
         return ExitCode.OK;
     }

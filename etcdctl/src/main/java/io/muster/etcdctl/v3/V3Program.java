@@ -26,8 +26,17 @@ public final class V3Program {
     private static final Set<String> RUN_PROGRAMS_IN_V2 = Set.of("lock", "elect");
 
     // These must not make an abbreviation of etcdctl 3 ambiguous.
-    private static final Set<String> EXTENSIONS =
-            Set.of("cert", "limit", "secret", "confirm-new", "doctor", "migrate", "readdress", "recover", "revert");
+    private static final Set<String> EXTENSIONS = Set.of(
+            "cert",
+            "limit",
+            "reserved",
+            "secret",
+            "confirm-new",
+            "doctor",
+            "migrate",
+            "readdress",
+            "recover",
+            "revert");
 
     private final String name;
     private final V3Command.Group root;

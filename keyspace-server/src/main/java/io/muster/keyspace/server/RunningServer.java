@@ -142,6 +142,7 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
                     ProxyConversion.clear(config.dataDir());
                     MemberMode own =
                             MemberMode.begin(config, tls, member.mode().orElse(isNew ? mode : modeOfNew(config)));
+                    InitialReservation.prepare(config, member);
                     yield KeyspaceServer.start(
                             new MemberLaunch(
                                     config,

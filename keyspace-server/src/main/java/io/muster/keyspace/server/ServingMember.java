@@ -108,6 +108,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             return new ServingMember(member, Optional.empty());
         }
         launch.mode().follow(member, meters);
+        InitialReservation.begin(config, member);
         EtcdGuard.placeOrWarn(config.dataDir());
         ForcedStartMark.update(config.dataDir(), config.forceNewCluster());
         MachineStart.configure(config.source(), membership, member.keyspace());
@@ -126,6 +127,9 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         var vitals = new VitalsSource(config, member, tls, policy, MachineMarks.of(config));
         ConditionList conditions = member.conditions();
         conditions.include(vitals::exposures);
+        if (config.tls().secret().isPresent()) {
+            conditions.include(new OpenMachineKeys(member, policy.servesV2()));
+        }
         backup.ifPresent(job -> conditions.include(job::warnings));
         conditions.include(() -> tls.conditions(config.tls()));
         new ConditionMeters(conditions).bindTo(meters);

@@ -189,13 +189,15 @@ public final class StandbyServer implements RunningServer {
         ClientSockets sockets = ClientSockets.bind(config.addresses().listenClients(), "listen-client-urls");
         try {
             ClientSockets.checkPeers(config.addresses().listenPeers());
+            MemberMode mode = MemberMode.begin(config, tls, role.mode().orElseGet(() -> ModeRules.ofSettings(config)));
+            InitialReservation.prepare(config, role);
             current = KeyspaceServer.start(
                     new MemberLaunch(
                             config,
                             role.membership(),
                             tls,
                             metrics,
-                            MemberMode.begin(config, tls, role.mode().orElseGet(() -> ModeRules.ofSettings(config))),
+                            mode,
                             null,
                             role instanceof StartStep.Join,
                             machine,

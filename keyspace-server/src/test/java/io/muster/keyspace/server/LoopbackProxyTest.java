@@ -141,7 +141,9 @@ class LoopbackProxyTest {
         }
 
         assertEquals(before, contents());
-        assertTrue(send("GET", "/v2/keys" + keys.getFirst(), "").body().contains("kept"));
+        assertTrue(send("GET", "/v2/keys" + keys.getLast(), "").body().contains("kept"));
+        // The cluster has reserved this one.
+        assertEquals(401, send("GET", "/v2/keys" + keys.getFirst(), "").status());
     }
 
     @Test

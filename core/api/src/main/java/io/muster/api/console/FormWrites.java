@@ -8,6 +8,7 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Keyspace;
+import io.muster.keyspace.reserved.ReservedAccess;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,10 @@ record FormWrites(Keyspace keyspace, Limit pending) {
         Optional<String> excess = KeyLink.excess(key);
         if (excess.isPresent()) {
             return refused(400, excess.get());
+        }
+        Optional<Key> closed = visitor.reserved().barsWrite(key, false);
+        if (closed.isPresent()) {
+            return refused(403, ReservedAccess.refusal(closed.get()) + ".");
         }
         if (!visitor.mayWrite(key)) {
             return refused(403, "You do not have write permission for " + KeyLink.shown(key.path()) + ".");

@@ -24,7 +24,7 @@ record KeyPages(MemberStores member, Assets assets, boolean v3) {
         if (!visitor.mayRead(key, false)) {
             return of(403, key, visitor, null, null, RefusedPart.of(key, visitor), "");
         }
-        Survey survey = member.survey();
+        Survey survey = member.survey().without(visitor.reserved().omitted(key));
         Optional<Survey.Row> found = survey.find(key);
         boolean isDirectory = found.isPresent() && found.get().node().dir();
         String search = refused == null ? fields.get("search") : "";

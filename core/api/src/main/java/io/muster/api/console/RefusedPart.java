@@ -1,7 +1,9 @@
 package io.muster.api.console;
 
 import io.muster.keyspace.Key;
+import io.muster.keyspace.reserved.ReservedAccess;
 import java.util.List;
+import java.util.Optional;
 
 /// A page that its visitor may not see, or a form that was refused.
 ///
@@ -10,6 +12,11 @@ record RefusedPart(String headline, String explanation, List<KeyLink> readable) 
     private static final int READABLE_MAX = 100;
 
     static RefusedPart of(Key key, Visitor visitor) {
+        Optional<Key> closed = visitor.reserved().barsRead(key, false);
+        if (closed.isPresent()) {
+            return new RefusedPart(
+                    "Cannot read " + KeyLink.shown(key.path()), ReservedAccess.refusal(closed.get()) + ".", List.of());
+        }
         String who = visitor.name().isEmpty() ? "Guests" : visitor.name();
         return new RefusedPart(
                 who + " cannot read " + KeyLink.shown(key.path()),

@@ -1,6 +1,7 @@
 package io.muster.api.console;
 
 import io.muster.keyspace.Key;
+import io.muster.keyspace.reserved.ReservedAccess;
 import java.util.List;
 
 /// The person at a browser. What they may do is decided anew at each question.
@@ -20,6 +21,9 @@ public interface Visitor {
 
     /// Whether they may write keys in a directory.
     boolean mayWriteIn(Key directory);
+
+    /// What the reserved directories leave to them. The other methods include it.
+    ReservedAccess reserved();
 
     /// The patterns of the keys that they may read.
     List<String> readable();

@@ -67,6 +67,11 @@ public final class KeysHandler implements AutoCloseable {
     /// Asked about each well-formed request before it is served.
     public interface Gate {
         boolean admits(KeyRequest asked);
+
+        /// The request to serve in place of an admitted one: the same, a narrower one, or a refusal.
+        default KeyRequest narrow(KeyRequest admitted) {
+            return admitted;
+        }
     }
 
     /// Answers a request for one key, now or when it can be answered.
@@ -129,9 +134,14 @@ public final class KeysHandler implements AutoCloseable {
             answers.outcome(UNAUTHORIZED, response, callback);
             return;
         }
-        switch (asked) {
+        switch (gate.narrow(asked)) {
             case KeyRequest.Refused refused ->
-                answers.outcome(dialect.refusal(refused.failure(), keyspace.index()), response, callback);
+                answers.outcome(
+                        asked instanceof KeyRequest.Refused
+                                ? dialect.refusal(refused.failure(), keyspace.index())
+                                : refused.failure(),
+                        response,
+                        callback);
             case KeyRequest.Fetch fetch -> {
                 var received = meters.received(method, asked);
                 fetch(fetch.read(), received, request, response, callback);

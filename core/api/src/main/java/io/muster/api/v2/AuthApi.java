@@ -35,7 +35,7 @@ import java.util.function.BiConsumer;
 /// here. The log decides whether the change is allowed. Source: `auth_api.md` of etcd 2.3; the order of the
 /// checks follows its recorded responses.
 final class AuthApi {
-    private static final String PREFIX = "/v2/auth";
+    static final String PREFIX = "/v2/auth";
     private static final String METHODS = "GET,PUT,DELETE";
 
     private final MemberView member;

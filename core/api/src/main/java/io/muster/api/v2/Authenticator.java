@@ -11,6 +11,7 @@ import io.muster.http.server.Gatekeeper;
 import io.muster.http.server.PlainText;
 import io.muster.http.server.Routes;
 import io.muster.http.tls.RequestCertificates;
+import io.muster.keyspace.Key;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.Role;
 import io.muster.keyspace.access.User;
@@ -51,10 +52,13 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
     private final Supplier<Access> access;
     private final Supplier<Access> v3Roots;
     private final Passwords passwords;
+    private final ReservedGuard reserved;
 
     /// @param access the current state, called from any thread
     /// @param v3Roots the administrators while v2 auth is disabled
-    Authenticator(Supplier<Access> access, Supplier<Access> v3Roots, Passwords passwords) {
+    Authenticator(
+            Supplier<Access> access, Supplier<Access> v3Roots, Supplier<List<Key>> reserved, Passwords passwords) {
+        this.reserved = new ReservedGuard(reserved, access);
         this.v3Roots = v3Roots;
         this.access = access;
         this.passwords = passwords;
@@ -64,7 +68,7 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
     ///
     /// @param access the current state, called from any thread
     public static Authenticator of(Supplier<Access> access, Supplier<Access> v3Roots) {
-        return new Authenticator(access, v3Roots, new Passwords(InstantSource.system(), Passwords.COST));
+        return new Authenticator(access, v3Roots, List::of, new Passwords(InstantSource.system(), Passwords.COST));
     }
 
     @Override
@@ -86,18 +90,21 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
     @Override
     public boolean isAdmin(Exchange exchange) {
         Access now = administrators(exchange);
-        return !now.enabled()
-                || (exchange.caller() instanceof Caller.Known known
-                        && user(known, now)
-                                .filter(user -> user.roleNames().contains(Role.ROOT))
-                                .isPresent());
+        if (!now.enabled()) {
+            return !reserved.barsRoute(exchange);
+        }
+        return exchange.caller() instanceof Caller.Known known
+                && user(known, now)
+                        .filter(user -> user.roleNames().contains(Role.ROOT))
+                        .isPresent();
     }
 
     @Override
     public void deny(Exchange exchange) {
         boolean lacksSecret = exchange.route().audience() == Audience.SECRET_HOLDERS;
-        String message = lacksSecret ? NEEDS_SECRET : "Insufficient credentials";
-        exchange.response().setStatus(lacksSecret ? 403 : 401);
+        boolean needsRoot = !lacksSecret && !administrators(exchange).enabled();
+        String message = lacksSecret ? NEEDS_SECRET : needsRoot ? ReservedGuard.NEEDS_ROOT : "Insufficient credentials";
+        exchange.response().setStatus(lacksSecret || needsRoot ? 403 : 401);
         exchange.response().getHeaders().put(HttpHeader.CONTENT_TYPE, Routes.JSON);
         Content.Sink.write(exchange.response(), true, "{\"message\":\"" + message + "\"}", exchange.callback());
     }
@@ -178,6 +185,10 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
                 .toList();
     }
 
+    ReservedGuard reserved() {
+        return reserved;
+    }
+
     boolean isOn() {
         return access.get().enabled();
     }
@@ -240,11 +251,11 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
         return user.isPresent() ? new Caller.Known(user.get().name(), user.get().passwordHash()) : Caller.GUEST;
     }
 
-    private static Optional<User> user(Caller.Known known, Access now) {
+    static Optional<User> user(Caller.Known known, Access now) {
         return now.user(known.name()).filter(user -> user.passwordHash().equals(known.passwordHash()));
     }
 
-    private static boolean isRecursive(KeyRequest asked) {
+    static boolean isRecursive(KeyRequest asked) {
         return switch (asked) {
             case KeyRequest.Write write -> write.recursive();
             case KeyRequest.Fetch fetch -> fetch.read().recursive();

@@ -6,6 +6,7 @@ import io.muster.api.console.Visitor;
 import io.muster.common.bytes.Utf8;
 import io.muster.http.server.Exchange;
 import io.muster.keyspace.Key;
+import io.muster.keyspace.reserved.ReservedAccess;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -32,10 +33,14 @@ final class BrowserSessions implements Doorkeeper {
     public Visitor visitor(Request request) {
         Optional<String> session = sessions.use(request);
         if (session.isPresent()) {
-            return new Person(authenticator, () -> user(session.get()));
+            return person(request, () -> user(session.get()));
         }
         Caller caller = Caller.of(Exchange.of(request));
-        return new Person(authenticator, () -> caller);
+        return person(request, () -> caller);
+    }
+
+    private Person person(Request request, Supplier<Caller> caller) {
+        return new Person(authenticator, caller, authenticator.reserved().of(request, caller));
     }
 
     // A page that stays open shows nothing more once its visitor has logged out, and does not keep the session alive.
@@ -75,7 +80,8 @@ final class BrowserSessions implements Doorkeeper {
         sessions.end(request, response);
     }
 
-    private record Person(Authenticator authenticator, Supplier<Caller> caller) implements Visitor {
+    private record Person(Authenticator authenticator, Supplier<Caller> caller, Supplier<ReservedAccess> reservations)
+            implements Visitor {
         @Override
         public String name() {
             return caller.get() instanceof Caller.Known known ? known.name() : "";
@@ -89,18 +95,26 @@ final class BrowserSessions implements Doorkeeper {
         // A permission for what is in a directory covers the directory with a slash at its end.
         @Override
         public boolean mayRead(Key key, boolean below) {
-            return authenticator.admits(caller.get(), key.path(), false, below)
-                    || authenticator.admits(caller.get(), key.path() + "/", false, below);
+            return reserved().barsRead(key, below).isEmpty()
+                    && (authenticator.admits(caller.get(), key.path(), false, below)
+                            || authenticator.admits(caller.get(), key.path() + "/", false, below));
         }
 
         @Override
         public boolean mayWrite(Key key) {
-            return authenticator.admits(caller.get(), key.path(), true, false);
+            return reserved().barsWrite(key, false).isEmpty()
+                    && authenticator.admits(caller.get(), key.path(), true, false);
         }
 
         @Override
         public boolean mayWriteIn(Key directory) {
-            return authenticator.admits(caller.get(), directory.path() + "/", true, false);
+            return reserved().barsWriteIn(directory).isEmpty()
+                    && authenticator.admits(caller.get(), directory.path() + "/", true, false);
+        }
+
+        @Override
+        public ReservedAccess reserved() {
+            return reservations.get();
         }
 
         @Override

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Delays the identification of callers while a new member receives the state. Until then it has no users, so it
 /// would admit everybody. The first v2 write waits too, because it would keep v3 authentication from closing the API.
+/// So do the writes of applications after a start, because keys may have been reserved meanwhile.
 record CatchUpGate(MemberStores member, V3Roots v3, Authenticator authenticator, KeysHandler keys, V2Switch v2)
         implements Gatekeeper {
     private static final Set<String> WRITES = Set.of("PUT", "POST", "DELETE");
@@ -34,9 +35,8 @@ record CatchUpGate(MemberStores member, V3Roots v3, Authenticator authenticator,
             PlainText.send(503, FirstStartApi.NO_DATA + "\n", exchange.response(), exchange.callback());
             return;
         }
-        boolean waits = member.isPartial()
-                ? exchange.route().audience() != Audience.ANYONE_IDENTIFIED
-                : isFirstV2Write(exchange);
+        boolean waits =
+                member.isPartial() ? exchange.route().audience() != Audience.ANYONE_IDENTIFIED : needsQuorum(exchange);
         if (!waits) {
             identifyWithV3(exchange);
             return;
@@ -60,8 +60,10 @@ record CatchUpGate(MemberStores member, V3Roots v3, Authenticator authenticator,
         authenticator.deny(exchange);
     }
 
-    private boolean isFirstV2Write(Exchange exchange) {
-        return isForKeys(exchange) && WRITES.contains(exchange.request().getMethod()) && v2.mayClose();
+    private boolean needsQuorum(Exchange exchange) {
+        return isForKeys(exchange)
+                && WRITES.contains(exchange.request().getMethod())
+                && (v2.mayClose() || (!member.hasCaughtUp() && ReservedGuard.isApplication(exchange.request())));
     }
 
     private static boolean isForKeys(Exchange exchange) {
@@ -69,7 +71,7 @@ record CatchUpGate(MemberStores member, V3Roots v3, Authenticator authenticator,
     }
 
     private void proceed(Exchange exchange, Optional<Failure> failure) {
-        if (member.isPartial() || (failure.isPresent() && isFirstV2Write(exchange))) {
+        if (member.isPartial() || (failure.isPresent() && needsQuorum(exchange))) {
             keys.respond(failure.orElse(RaftFailures.CATCHING_UP), exchange);
         } else if (isForKeys(exchange) && !v2.isOpen()) {
             PlainText.send(404, "404 page not found\n", exchange.response(), exchange.callback());

@@ -16,10 +16,12 @@ import io.muster.common.tls.Pem;
 import io.muster.http.server.Exchange;
 import io.muster.http.tls.RequestCertificates;
 import io.muster.keyspace.Failure;
-import io.muster.keyspace.Key;
 import io.muster.keyspace.access.Access;
+import io.muster.keyspace.access.User;
 import io.muster.keyspace.membership.IssuedCertificate;
 import io.muster.keyspace.membership.Revocations;
+import io.muster.keyspace.reserved.MachineKeys;
+import io.muster.keyspace.reserved.ReservedAccess;
 import io.muster.member.MemberView;
 import io.muster.member.cluster.CertificateProtocol;
 import io.muster.member.cluster.CertificateProtocol.CertificateList;
@@ -62,7 +64,6 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateApi.class);
     private static final String COMMAND = "etcdctl cert";
-    private static final String FLEET = "/_coreos.com/fleet";
     private static final String REISSUE = "; get a new one with etcdctl cert issue";
 
     void addTo(MessageRoutes routes) {
@@ -100,14 +101,18 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
 
     private boolean controlsFleet(String name) {
         Access access = member.access();
-        String unit = FLEET + "/job/any.service/object";
+        Optional<User> user = access.user(name);
+        ReservedAccess reserved = name.equals(User.ROOT)
+                ? ReservedAccess.UNRESTRICTED
+                : new ReservedAccess(member.reserved(), access, user);
         // Any client can choose to be a guest.
-        boolean writes = !access.enabled()
-                || access.allowsGuest(unit, true)
-                || access.user(name)
-                        .filter(user -> access.allows(user, unit, true, false))
-                        .isPresent();
-        return writes && member.survey().find(Key.of(FLEET + "/machines")).isPresent();
+        return MachineKeys.ofFleet(member.survey()).stream()
+                .map(MachineKeys::unitIn)
+                .filter(unit -> reserved.barsWrite(unit, false).isEmpty())
+                .anyMatch(unit -> !access.enabled()
+                        || access.allowsGuest(unit.path(), true)
+                        || user.filter(known -> access.allows(known, unit.path(), true, false))
+                                .isPresent());
     }
 
     private Recorded record(NewCertificate issued) throws Denial {

@@ -94,7 +94,7 @@ public final class ClientApi implements AutoCloseable {
         var _ = keys.fanoutFault().thenAccept(fault -> member.conditions().threadEnded("fanout", fault));
         this.passwords = new Passwords(clock, passwordCost);
         this.v3Roots = new V3Roots(member);
-        this.authenticator = new Authenticator(member::access, v3Roots, passwords);
+        this.authenticator = new Authenticator(member::access, v3Roots, member::reserved, passwords);
         this.limits = new PortThrottle(member, v3Roots, syntax, this::pageUser, usage, meters);
         this.v3 = new V3Port(v3, usage, limits.throttle, meters);
         QuorumProbe quorum = new QuorumProbe(member, this.v3::loaded);
@@ -237,6 +237,7 @@ public final class ClientApi implements AutoCloseable {
         new LimitApi(member, v3Roots, limits::isRoot, secret.isPresent(), certificates).addTo(membership);
         secret.ifPresent(given -> new RotationApi(member, given.file()).addTo(new MessageRoutes(routes, () -> true)));
         secret.ifPresent(given -> new CertificateApi(member, given, closeRevoked).addTo(membership));
+        secret.ifPresent(_ -> new ReservationApi(member).addTo(membership));
         member.conditions().include(() -> namesakes.findings(member.members()));
         new DoctorApi(member).addTo(routes);
         new SnapshotApi(member, origin).addTo(routes);

@@ -8,11 +8,13 @@ import io.muster.common.bytes.JsonWriter;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.Rejection;
 import io.muster.http.server.Routes;
+import io.muster.keyspace.Key;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.reboot.LockOutcome;
 import io.muster.keyspace.reboot.Quorum;
 import io.muster.keyspace.reboot.RebootLock;
+import io.muster.keyspace.reserved.ReservedAccess;
 import io.muster.keyspace.store.Survey;
 import io.muster.member.MemberStores;
 import java.net.InetAddress;
@@ -99,7 +101,13 @@ final class FleetLockApi {
         Keyspace keyspace = member.keyspace();
         RebootLock lock = new RebootLock(keyspace::submit, keyspace::get, client.group());
         if (authenticator.mayWrite(context, lock.key().path())) {
-            request.serve(context, lock, client);
+            Optional<Key> closed =
+                    authenticator.reserved().of(Exchange.of(context)).get().barsWrite(lock.key(), false);
+            if (closed.isPresent()) {
+                refuse(context, 403, "unauthorized", ReservedAccess.refusal(closed.get()));
+            } else {
+                request.serve(context, lock, client);
+            }
             return;
         }
         if (!warned.getAndSet(true)) {

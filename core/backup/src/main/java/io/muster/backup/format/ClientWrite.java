@@ -5,12 +5,13 @@ import io.muster.consensus.Operation;
 import io.muster.grpc.log.V3Command;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.KeyCommand;
+import io.muster.keyspace.membership.ClientChange;
 import io.muster.member.cluster.MachineConfig;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// The last entry of a log in which a client has asked to change keys, leases, users or revocations. What members
+/// The last entry of a log in which a client has asked to change keys, leases, users or their access. What members
 /// write by themselves does not count, so a member that only starts adds none.
 ///
 /// @param index 0 if there has never been one
@@ -47,6 +48,9 @@ public record ClientWrite(long index, long fingerprint, Instant time) {
             case Command.Create create -> !create.key().equals(MachineConfig.KEY);
             case Command.CompareAndSwap swap -> !swap.key().equals(MachineConfig.KEY);
             case KeyCommand _, Command.ChangeAccess _, Command.Adopt _, Command.RevokeCertificates _ -> true;
+            // Members reserve keys and list certificates by themselves.
+            case Command.ChangeClients(ClientChange change) ->
+                change instanceof ClientChange.Reserve || change instanceof ClientChange.SetLimit;
             case Command.AsOf imported -> isWrite(imported.command());
             case Command.V3 v3 -> isWrite(v3.encoded());
             default -> false;

@@ -73,6 +73,20 @@ public record Access(boolean enabled, PSortedMap<String, User> users, PSortedMap
         return guest != null && guest.allows(path, writes, false);
     }
 
+    /// Whether a role allows the access on purpose: one of the user's, or the guest role by a pattern other than its
+    /// default for all keys. This does not depend on whether access control is on.
+    ///
+    /// @param user empty for a guest
+    public boolean grants(Optional<User> user, String path, boolean writes, boolean recursive) {
+        Stream<Role> own = user.stream()
+                .flatMap(known -> known.roleNames().stream())
+                .filter(name -> !name.equals(Role.GUEST))
+                .flatMap(name -> role(name).stream());
+        Stream<Role> guest = role(Role.GUEST).stream()
+                .map(role -> new Role(Role.GUEST, role.permissions().without(Permissions.ALL)));
+        return Stream.concat(own, guest).anyMatch(role -> role.allows(path, writes, recursive));
+    }
+
     /// Whether requests without credentials may read or write any key.
     public boolean admitsGuests() {
         Role guest = roles.get(Role.GUEST);

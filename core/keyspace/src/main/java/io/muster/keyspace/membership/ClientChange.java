@@ -1,5 +1,7 @@
 package io.muster.keyspace.membership;
 
+import java.util.List;
+
 /// A change of the [ClientRecord].
 public sealed interface ClientChange {
     /// A rate of 0 removes the limit.
@@ -7,5 +9,9 @@ public sealed interface ClientChange {
 
     record RecordIssue(String name, IssuedCertificate certificate) implements ClientChange {}
 
-    record Reserve(String directory, boolean closed) implements ClientChange {}
+    /// An operator closes or opens v2 directories.
+    record Reserve(List<String> directories, boolean closed) implements ClientChange {}
+
+    /// The initial members of a new cluster close v2 directories, unless its [Reservations] are settled.
+    record ReserveInitially(List<String> directories) implements ClientChange {}
 }

@@ -2,9 +2,7 @@ package io.muster.keyspace.membership;
 
 import java.util.Comparator;
 import org.pcollections.PSortedMap;
-import org.pcollections.PSortedSet;
 import org.pcollections.TreePMap;
-import org.pcollections.TreePSet;
 
 /// What a cluster stores about its clients, besides users and [Revocations]. Immutable.
 ///
@@ -12,11 +10,11 @@ import org.pcollections.TreePSet;
 /// @param issued the newest certificate of each name
 /// @param reserved the v2 directories that are closed to application certificates
 public record ClientRecord(
-        PSortedMap<String, Integer> limits, PSortedMap<String, IssuedCertificate> issued, PSortedSet<String> reserved) {
+        PSortedMap<String, Integer> limits, PSortedMap<String, IssuedCertificate> issued, Reservations reserved) {
     /// Of limits, and of issued certificates.
     public static final int MAX_NAMES = 4096;
 
-    public static final ClientRecord NONE = new ClientRecord(TreePMap.empty(), TreePMap.empty(), TreePSet.empty());
+    public static final ClientRecord NONE = new ClientRecord(TreePMap.empty(), TreePMap.empty(), Reservations.NONE);
 
     /// A change that would exceed [#MAX_NAMES] has no effect.
     public ClientRecord apply(ClientChange change) {
@@ -25,8 +23,8 @@ public record ClientRecord(
                 new ClientRecord(perSecond == 0 ? limits.minus(name) : put(limits, name, perSecond), issued, reserved);
             case ClientChange.RecordIssue(String name, IssuedCertificate certificate) ->
                 new ClientRecord(limits, put(roomFor(name, certificate), name, certificate), reserved);
-            case ClientChange.Reserve(String directory, boolean closed) ->
-                new ClientRecord(limits, issued, closed ? reserved.plus(directory) : reserved.minus(directory));
+            case ClientChange.Reserve reserve -> new ClientRecord(limits, issued, reserved.apply(reserve));
+            case ClientChange.ReserveInitially reserve -> new ClientRecord(limits, issued, reserved.apply(reserve));
         };
     }
 

@@ -59,7 +59,9 @@ final class EventHistory {
         for (long index = follow.sinceIndex(); index <= lastIndex; index++) {
             HistorySlot slot = ring[place(index)];
             Event event = slot == null ? null : slot.event();
-            if (event != null && answers(event, follow)) {
+            if (event != null
+                    && answers(event, follow)
+                    && follow.visible().test(event.node().key())) {
                 return event;
             }
         }

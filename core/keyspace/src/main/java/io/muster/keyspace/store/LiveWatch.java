@@ -43,8 +43,9 @@ final class LiveWatch implements Watch.Begun {
         return follow.stream();
     }
 
-    boolean wants(long index) {
-        return Long.compareUnsigned(index, follow.sinceIndex()) >= 0;
+    boolean wants(Event event) {
+        return Long.compareUnsigned(event.index(), follow.sinceIndex()) >= 0
+                && follow.visible().test(event.node().key());
     }
 
     void tell(Event event) {

@@ -3,6 +3,7 @@ package io.muster.keyspace.store;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The search for the node at the end of a path, and the replacement of that node.
@@ -60,6 +61,15 @@ sealed interface Lookup {
     /// The tree without the node at `key`, which must exist.
     static Tree.Directory remove(Tree.Directory root, Key key) {
         return rebuild(root, key, null, 0);
+    }
+
+    /// The tree without those of the nodes that exist.
+    static Tree.Directory omit(Tree.Directory root, List<Key> keys) {
+        Tree.Directory rest = root;
+        for (Key key : keys) {
+            rest = find(rest, key) instanceof Found ? remove(rest, key) : rest;
+        }
+        return rest;
     }
 
     // A loop instead of recursion, because a key with thousands of segments must not overflow the applying

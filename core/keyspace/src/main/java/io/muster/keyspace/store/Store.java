@@ -107,7 +107,7 @@ public final class Store {
 
     private Outcome look(Read read, Instant now) {
         State s = state;
-        return switch (Lookup.find(s.root, read.key())) {
+        return switch (Lookup.find(Lookup.omit(s.root, read.omitted()), read.key())) {
             case Lookup.Missing missing -> missing.failure(s.index);
             case Lookup.Blocked blocked -> blocked.failure(s.index);
             case Lookup.Found found ->

@@ -49,6 +49,32 @@ public final class Survey {
     /// @param next the key to go on after; null at the end
     public record Findings(List<Row> rows, int looked, Optional<Key> next) {}
 
+    /// The same tree without these nodes. The remembered changes still include theirs.
+    public Survey without(List<Key> omitted) {
+        return new Survey(Lookup.omit(root, omitted), now, history);
+    }
+
+    /// The directories closest to the root, level by level, including hidden ones.
+    ///
+    /// @param limit the most keys that are looked at
+    public List<Key> upperDirectories(int limit) {
+        List<Map.Entry<Key, Tree.Directory>> found = new ArrayList<>(List.of(Map.entry(Key.ROOT, root)));
+        int left = limit;
+        for (int next = 0; next < found.size() && left > 0; next++) {
+            Key parent = found.get(next).getKey();
+            var children = found.get(next).getValue().children().entrySet().iterator();
+            // One large directory must leave room for the others.
+            for (int share = Math.max(1, left / 4); share > 0 && children.hasNext(); share--, left--) {
+                Map.Entry<String, Tree> child = children.next();
+                if (child.getValue() instanceof Tree.Directory directory
+                        && parent.path().length() + child.getKey().length() < PATH_CHARS_MAX) {
+                    found.add(Map.entry(parent.child(child.getKey()), directory));
+                }
+            }
+        }
+        return found.stream().skip(1).map(Map.Entry::getKey).toList();
+    }
+
     /// The node alone, without what is in it.
     public Optional<Row> find(Key key) {
         return Lookup.find(root, key) instanceof Lookup.Found found

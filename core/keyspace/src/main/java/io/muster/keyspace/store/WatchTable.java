@@ -122,7 +122,7 @@ final class WatchTable {
 
     private void takeFrom(List<LiveWatch> concerned, Event event, List<LiveWatch> taken) {
         for (LiveWatch watch : concerned) {
-            if (watch.wants(event.index())) {
+            if (watch.wants(event)) {
                 taken.add(watch);
                 if (!watch.stream()) {
                     remove(watch);

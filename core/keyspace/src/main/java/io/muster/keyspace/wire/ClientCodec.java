@@ -12,6 +12,7 @@ final class ClientCodec {
     private static final int SET_LIMIT = 1;
     private static final int RECORD_ISSUE = 2;
     private static final int RESERVE = 3;
+    private static final int RESERVE_INITIALLY = 4;
 
     private ClientCodec() {}
 
@@ -19,7 +20,11 @@ final class ClientCodec {
         List<ClientChange> changes = new ArrayList<>();
         clients.limits().forEach((name, perSecond) -> changes.add(new ClientChange.SetLimit(name, perSecond)));
         clients.issued().forEach((name, certificate) -> changes.add(new ClientChange.RecordIssue(name, certificate)));
-        clients.reserved().forEach(directory -> changes.add(new ClientChange.Reserve(directory, true)));
+        List<String> reserved = clients.reserved().directories();
+        changes.add(
+                clients.reserved().settled()
+                        ? new ClientChange.ReserveInitially(reserved)
+                        : new ClientChange.Reserve(reserved, true));
         out.list(changes, ClientCodec::writeChange);
     }
 
@@ -40,8 +45,10 @@ final class ClientCodec {
                 out.number(certificate.generation());
                 out.instant(certificate.issued()).instant(certificate.expires());
             }
-            case ClientChange.Reserve(String directory, boolean closed) ->
-                out.octet(RESERVE).string(directory).flag(closed);
+            case ClientChange.Reserve(List<String> directories, boolean closed) ->
+                out.octet(RESERVE).list(directories, ByteWriter::string).flag(closed);
+            case ClientChange.ReserveInitially(List<String> directories) ->
+                out.octet(RESERVE_INITIALLY).list(directories, ByteWriter::string);
         }
     }
 
@@ -52,7 +59,8 @@ final class ClientCodec {
             case RECORD_ISSUE ->
                 new ClientChange.RecordIssue(
                         in.string(), new IssuedCertificate(in.string(), in.number(), in.instant(), in.instant()));
-            case RESERVE -> new ClientChange.Reserve(in.string(), in.flag());
+            case RESERVE -> new ClientChange.Reserve(in.list(ByteReader::string), in.flag());
+            case RESERVE_INITIALLY -> new ClientChange.ReserveInitially(in.list(ByteReader::string));
             default -> throw in.malformed("has a change of clients of unknown kind " + kind);
         };
     }

@@ -146,15 +146,30 @@ class ClusterRecordTest {
         apply(new Command.ChangeClients(new ClientChange.SetLimit("gone", 1)));
         apply(new Command.ChangeClients(new ClientChange.SetLimit("gone", 0)));
         apply(new Command.ChangeClients(new ClientChange.RecordIssue("app", certificate)));
-        apply(new Command.ChangeClients(new ClientChange.Reserve("/fleet", true)));
+        apply(new Command.ChangeClients(new ClientChange.Reserve(List.of("/fleet"), true)));
 
         ClientRecord clients = store.cluster().forNewCluster().clients();
         assertEquals(Map.of("app", 100), clients.limits());
         assertEquals(Map.of("app", certificate), clients.issued());
-        assertEquals(List.of("/fleet"), List.copyOf(clients.reserved()));
+        assertEquals(List.of("/fleet"), clients.reserved().directories());
         assertEquals(10, snapshot()[0]);
         assertEquals(store.cluster(), SnapshotCodec.decode(snapshot()).cluster());
         assertEquals(0, store.index());
+    }
+
+    @Test
+    void lateInitialMemberDoesNotCloseWhatAnOperatorHasOpened() {
+        report(Map.of(1L, 5));
+        var initial = new Command.ChangeClients(new ClientChange.ReserveInitially(List.of("/fleet")));
+        apply(new Command.ChangeClients(new ClientChange.Reserve(List.of("/own"), true)));
+        apply(initial);
+        assertEquals(
+                List.of("/fleet", "/own"), store.cluster().clients().reserved().directories());
+
+        apply(new Command.ChangeClients(new ClientChange.Reserve(List.of("/fleet", "/own"), false)));
+        store.restore(SnapshotCodec.decode(snapshot()));
+        apply(initial);
+        assertEquals(List.of(), store.cluster().clients().reserved().directories());
     }
 
     @Test

@@ -24,7 +24,9 @@ final class MachineIdCheck {
             return List.of();
         }
         // The diagnosis needs no user, so it shows only what a guest may read.
+        boolean reserved = member.reserved().stream().anyMatch(Key.of(DUPLICATES)::isAtOrBelow);
         String details = duplicates.stream()
+                .filter(_ -> !reserved)
                 .filter(node -> !member.access().enabled()
                         || member.access()
                                 .allowsGuest(DUPLICATES + "/" + node.key().name(), false))

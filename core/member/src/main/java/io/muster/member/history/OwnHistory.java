@@ -49,6 +49,7 @@ public final class OwnHistory {
     private List<Long> started = List.of();
     private volatile HistoryClaim claim;
     private volatile Greeting greeting;
+    private volatile boolean arrivedLate;
 
     /// Call before the engine starts.
     ///
@@ -105,6 +106,12 @@ public final class OwnHistory {
     public long heldId() {
         HistoryClaim current = claim;
         return current.holds() ? current.history().id() : 0;
+    }
+
+    /// Whether the history did not begin empty, or this member has found it running since its start. May be called
+    /// from any thread.
+    public boolean missedBootstrap() {
+        return claim.history().origin() != History.EMPTY || arrivedLate;
     }
 
     Greeting greeting() {
@@ -194,6 +201,7 @@ public final class OwnHistory {
         if (hasRun && !witnessed && !continues && !hasBegun(other.history())) {
             // This member may have had another disk in that history, with votes and acknowledged entries.
             engine.distrustLog();
+            arrivedLate = true;
         }
         dropOtherFirstBatch(other.history());
         change(history.joining(other.history()));

@@ -87,9 +87,14 @@ public final class VersionRaiser {
     /// Does the same for a publication at the discovery token. For any thread of any member, because the leader may
     /// have no token.
     public void raiseForToken() {
+        raiseWhenCurrent(Feature.MEMBER_PLAN);
+    }
+
+    /// Does the same for any feature, on any thread.
+    public void raiseWhenCurrent(Feature feature) {
         var _ = keyspace.barrier().thenAccept(failure -> {
             if (failure.isEmpty()) {
-                engine.execute(() -> raiseFor(Feature.MEMBER_PLAN));
+                engine.execute(() -> raiseFor(feature));
             }
         });
     }

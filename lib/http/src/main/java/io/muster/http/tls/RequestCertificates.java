@@ -51,6 +51,11 @@ public final class RequestCertificates {
         return Optional.ofNullable((Verified) session.getValue(VERIFIED)).map(Verified::certificate);
     }
 
+    /// Whether the other side of this connection has a certificate from the cluster secret.
+    public static boolean isCertified(EndPoint endPoint) {
+        return verified(endPoint) != null;
+    }
+
     /// Whether the other side of this connection has the cluster secret.
     public static boolean holdsSecret(EndPoint endPoint) {
         Verified verified = verified(endPoint);

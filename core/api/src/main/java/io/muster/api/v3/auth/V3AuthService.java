@@ -6,6 +6,7 @@ import io.muster.api.Dialect;
 import io.muster.api.Emulation;
 import io.muster.api.Passwords;
 import io.muster.api.v3.call.Requires;
+import io.muster.api.v3.call.ReservedCalls;
 import io.muster.api.v3.call.V3Call;
 import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.call.V3Gate;
@@ -304,7 +305,10 @@ public final class V3AuthService implements V3Service {
     }
 
     private CompletableFuture<Result<Message>> propose(AuthCommand.Builder command, V3Call call) {
-        return context.propose(V3Command.newBuilder().setAuth(command), call.identity(), Message.class);
+        V3Error closed = ReservedCalls.refusal(call, context.member());
+        return closed != null
+                ? CompletableFuture.completedFuture(closed.result())
+                : context.propose(V3Command.newBuilder().setAuth(command), call.identity(), Message.class);
     }
 
     private <Q extends Message> V3Method<Q, Message> change(

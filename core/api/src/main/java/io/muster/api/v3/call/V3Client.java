@@ -18,6 +18,11 @@ public interface V3Client {
     @Nullable
     String certificateName();
 
+    /// Whether it connects with a certificate from the cluster secret, and is not known to have root's.
+    default boolean isApplication() {
+        return false;
+    }
+
     /// Whether the call came through the JSON gateway.
     boolean viaGateway();
 

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.google.protobuf.UnsafeByteOperations;
 import io.micrometer.core.instrument.Timer;
 import io.muster.api.v3.call.Requires;
+import io.muster.api.v3.call.ReservedCalls;
 import io.muster.api.v3.call.V3Call;
 import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.call.V3Requests;
@@ -120,6 +121,7 @@ final class SnapshotStream implements V3Requests<SnapshotRequest> {
         try {
             // The member may have learned of other permissions since it admitted the call.
             V3Error denied = context.check(call.identity(), Requires.ROOT);
+            denied = denied == null ? ReservedCalls.refusal(call, context.member()) : denied;
             if (denied != null) {
                 responses.fail(denied);
                 return;

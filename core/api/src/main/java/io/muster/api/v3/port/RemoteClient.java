@@ -7,6 +7,7 @@ import io.muster.common.tls.SubjectNames;
 import io.muster.grpc.V2Report;
 import io.muster.http.tls.RequestCertificates;
 import io.muster.http.tls.ServerTls;
+import io.muster.keyspace.access.User;
 import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.V3Error;
@@ -34,6 +35,7 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     private static final int JSON_FACTOR = 3;
 
     private final boolean viaGateway;
+    private final boolean certified;
     private final @Nullable String token;
     private final @Nullable String certificateName;
     private final @Nullable String apiVersion;
@@ -57,6 +59,7 @@ public final class RemoteClient implements V3Client, ResponseMemory {
             CompletionStage<Void> ended) {
         this.sender = sender;
         this.viaGateway = viaGateway;
+        this.certified = RequestCertificates.isCertified(endPoint);
         String given = metadata.apply("token");
         this.token = given != null ? given : metadata.apply("authorization");
         this.certificateName = certificateName(endPoint, viaGateway, metadata).orElse(null);
@@ -134,6 +137,11 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     @Override
     public @Nullable String certificateName() {
         return certificateName;
+    }
+
+    @Override
+    public boolean isApplication() {
+        return certified && !User.ROOT.equals(certificateName);
     }
 
     @Override
