@@ -210,6 +210,19 @@ tests:
         exp_samples:
           - {labels: '{alertname="BackupConflict",instance="a"}', value: 1}
 
+  - name: a client certificate that is due on a, one that was replaced on b, and clients of the old secret on c
+    interval: 1m
+    input_series:
+      - {series: 'muster_client_certificates_expiring{job="muster",instance="a"}', values: 1x20}
+      - {series: 'muster_condition{job="muster",instance="a",check="client-certificate"}', values: 1x20}
+      - {series: 'muster_client_certificates_expiring{job="muster",instance="b"}', values: 1x9 0x10}
+      - {series: 'muster_condition{job="muster",instance="c",check="secret-clients"}', values: 1x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 14m
+        exp_samples:
+          - {labels: '{alertname="ClientCertificateExpiring",instance="a"}', value: 1}
+
   - name: a lost token on a, a dead job on b, and an open port and a short failure on c
     interval: 1m
     input_series:

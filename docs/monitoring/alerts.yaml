@@ -115,6 +115,13 @@ groups:
         annotations:
           summary: "A machine has held the reboot lock for 30 minutes, which blocks other reboots"
           action: "Find the holder with locksmithctl status. Start that machine, or release its lock slot with locksmithctl unlock ID."
+      - alert: ClientCertificateExpiring
+        expr: muster_client_certificates_expiring > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} client certificates in use at {{ $labels.instance }} expire soon, or have expired"
+          action: "Run etcdctl clients, which names them. Renew each certificate, and let its client reconnect."
       - alert: BackupBehind
         expr: muster_backup_age_seconds > 3 * muster_backup_max_lag_seconds
         for: 5m
@@ -145,7 +152,7 @@ groups:
           action: "Run etcdctl doctor with this server among the endpoints, and follow its remedy."
       # Open ports may be intended, and the backup has its own alerts.
       - alert: ConditionPersists
-        expr: muster_condition{check!~"auth-(v2|v3|peer|proxy)|backup-(age|target)"} == 1
+        expr: muster_condition{check!~"auth-(v2|v3|peer|proxy)|backup-(age|target)|client-certificate|secret-clients"} == 1
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -13,6 +13,7 @@ final class Help {
                 + "Commands:\n" + verbs(VerbTable.ALL)
                 + "   secret            create and rotate a cluster secret\n"
                 + "   cert              issue, list, renew and revoke client certificates of a cluster secret\n"
+                + "   clients           list the clients of all members, the busiest first\n"
                 + "   limit             set, remove and list request limits of users and certificates\n"
                 + "   reserved          close fleet's and locksmith's v2 keys to application certificates\n"
                 + "   help              show this help, or the help for a command\n\n"

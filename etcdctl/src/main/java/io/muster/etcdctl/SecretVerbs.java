@@ -16,7 +16,7 @@ import java.util.Set;
 
 /// The group `secret`. It and `cert` are v3 commands that work with any value of `ETCDCTL_API`.
 final class SecretVerbs {
-    static final Set<String> GROUPS = Set.of("cert", "limit", "reserved", "secret");
+    static final Set<String> GROUPS = Set.of("cert", "clients", "limit", "reserved", "secret");
 
     private SecretVerbs() {}
 

@@ -32,6 +32,7 @@ final class V3Verbs {
         commands.add(MigrateVerb.command());
         commands.add(SecretVerbs.group());
         commands.add(CertVerbs.group());
+        commands.add(ClientsCommand.command());
         commands.add(LimitVerbs.group());
         commands.add(ReservedVerbs.group());
         commands.add(doctor(terminal));

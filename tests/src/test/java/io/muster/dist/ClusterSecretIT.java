@@ -63,8 +63,11 @@ class ClusterSecretIT extends OnSystemdMachines {
         localProgramsNeedNoSettings(first);
         revokedWatcherIsDisconnected(workstation);
 
+        workstation.etcdctl("cert issue writer --out /root/former");
         workstation.etcdctl("secret rotate");
         workstation.etcdctl("cert issue writer --out " + Workstation.WRITER);
+        // The certificate from giveCertificates has been used, and gets no successor.
+        workstation.etcdctl("cert revoke app");
         workstation.etcdctl("secret rotate --finish");
         machines.reboot(List.of(members.getLast()));
         succeed(members.getLast(), "node-agent status --wait && etcdctl doctor");
@@ -73,7 +76,7 @@ class ClusterSecretIT extends OnSystemdMachines {
         String rotated = workstation.host.shell("cat " + Workstation.SECRET_FILE);
         assertNotEquals(workstation.secret, rotated);
         assertEquals(rotated, members.getLast().shell("cat /var/lib/muster-secret/cluster-secret"));
-        assertFalse(answers(workstation, "https", "2379", "/version", "client"));
+        assertFalse(answers(workstation, "https", "2379", "/version", "former"));
         workstation.assertNoWriteIsLost(members.getLast());
         secretsAreNowhereElse(first, List.of(workstation.secret, rotated));
     }

@@ -75,6 +75,34 @@ class ConsoleIT extends InBrowser {
     }
 
     @Test
+    void clientsOfOtherMembersAppearByThemselves() throws Exception {
+        browser.open(url + "/");
+        browser.find("nav a[href='/clients']").click();
+        browser.await("h1", "Clients");
+
+        HttpRequest watch = HttpRequest.newBuilder(
+                        URI.create(cluster.clientUrl(1) + "/v2/keys/%3Cb%3Ebusy/key?wait=true"))
+                .header("X-Forwarded-For", "<i>192.0.2.7")
+                .build();
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            var _ = http.sendAsync(watch, BodyHandlers.discarding());
+            try {
+                browser.await("#clients", "<i>192.0.2.7 via 127.0.0.1");
+                browser.await("#clients", "/<b>busy/ 100%");
+                browser.await("#clients .watches", "1");
+                browser.pictures(PICTURES, "clients");
+            } finally {
+                http.shutdownNow();
+            }
+        }
+
+        cluster.process(2).kill();
+        browser.await(".gap", "did not respond");
+        cluster.restart(2);
+        cluster.awaitHealthy();
+    }
+
+    @Test
     void keyIsMadeByKeyboardAndNobodyIsOverwrittenInSilence() throws Exception {
         browser.open(url + "/keys");
         browser.tabTo("summary New key");
@@ -192,7 +220,18 @@ class ConsoleIT extends InBrowser {
             browser.await("h1", "Guests cannot read /team");
             // what is refused has status 403, which the browser mentions
             assertEquals(4, browser.complaints().size());
+
+            browser.open(url + "/clients");
+            logIn("ann", "anns");
+            browser.await("nav button", "Log out ann");
+            assertEquals(0, browser.all("#clients").size(), "ann is no administrator");
+            logIn("root", "roots");
+            browser.await("h1", "Clients");
+            assertEquals(2, browser.complaints().size());
+            browser.find("nav button").click();
+            browser.await("h1", "Log in");
         } finally {
+            browser.complaints();
             HttpRequest.Builder off = HttpRequest.newBuilder().DELETE();
             assertEquals(200, send(off, "enable", "root:roots").statusCode());
         }
@@ -287,6 +326,15 @@ class ConsoleIT extends InBrowser {
             browser.await("h1", "Log in");
             // what is refused has status 403, which the browser mentions
             assertEquals(4, browser.complaints().size());
+
+            browser.open(url + "/clients");
+            logIn("bob", "bobs");
+            browser.await("#error", "or no root role.");
+            logIn("root", "roots");
+            browser.await("#clients", "bob");
+            browser.find("nav button").click();
+            browser.await("h1", "Log in");
+            assertEquals(3, browser.complaints().size());
         } finally {
             String token = v3("auth/authenticate", "{'name':'root','password':'roots'}")
                     .path("token")
@@ -310,6 +358,7 @@ class ConsoleIT extends InBrowser {
         for (String path : List.of(
                 "/",
                 "/keys",
+                "/clients",
                 "/keys/fit",
                 "/keys/fit/a-rather-long-name.of-some-host.rack-12.eu-central.example",
                 "/kv?prefix=/fit/",

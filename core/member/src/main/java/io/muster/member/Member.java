@@ -336,6 +336,11 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
+    public Optional<ClientReports> clientReports() {
+        return Optional.of(parts.clientReports);
+    }
+
+    @Override
     public CompletableFuture<Optional<MemberFigures>> figures(MemberInfo member) {
         return member.id() == id()
                 ? CompletableFuture.completedFuture(Optional.of(parts.ownFigures()))

@@ -95,6 +95,7 @@ final class MemberParts {
     final RepairTasks repairs;
     final OwnPrecedence precedence;
     final SplitWatch splits;
+    final ClientReports clientReports;
     private final OverdueWork overdue;
     private long ticks;
     volatile @Nullable Supplier<Vitals> vitals;
@@ -102,6 +103,9 @@ final class MemberParts {
 
     /// Connects the parts. Nothing runs or listens before [#start].
     MemberParts(MemberSettings settings, Storage storage, DamageWatch damage, Machine machine, MeterRegistry meters) {
+        // The engine takes the recovered entries over.
+        boolean restarted =
+                !storage.recovered().entries().isEmpty() || storage.recovered().entriesAfter() > 0;
         this.conditions = new ConditionList(machine.scheduler()::nanoTime);
         this.scheduler = new SupervisedScheduler(machine.scheduler(), conditions);
         this.appends = new AppendMeter(scheduler::nanoTime);
@@ -214,6 +218,7 @@ final class MemberParts {
                 precedence);
         conditions.include(() -> splits.warning().stream().toList());
         members.known.compareSidesWith(splits::respond);
+        this.clientReports = new ClientReports(links, members.known, restarted);
         this.seenVersions = new SeenVersions(storage, engine, links, election, scheduler);
         this.versions = new VersionRaiser(self, engine, links, members.known, seenVersions, store, keyspace);
         versionGuard.bindTo(meters);

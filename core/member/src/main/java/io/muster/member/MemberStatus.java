@@ -90,6 +90,11 @@ public interface MemberStatus {
     /// The list to which this run of the member and its server report their lasting failures.
     ConditionList conditions();
 
+    /// The way to the other members' reports of their clients; empty if it has no links.
+    default Optional<ClientReports> clientReports() {
+        return Optional.empty();
+    }
+
     /// Present if this member's settings make a new machine replace a lost one.
     default Optional<Healing> healing() {
         return Optional.empty();

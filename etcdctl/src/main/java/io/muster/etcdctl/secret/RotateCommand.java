@@ -19,6 +19,7 @@ import io.muster.etcdctl.v3.Invocation;
 import io.muster.etcdctl.v3.V3Command;
 import io.muster.member.cluster.RotationProtocol.RotationStep;
 import io.muster.member.cluster.RotationProtocol.SeenProxy;
+import io.muster.traffic.inventory.CutOff;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -38,15 +40,19 @@ public final class RotateCommand {
     private static final Flag FINISH =
             Flag.toggle("finish", "drop the old secret; confirms that user-data and applications have the new one");
     private static final Flag ABORT = Flag.toggle("abort", "drop the new secret instead");
+    private static final Flag FORCE =
+            Flag.toggle("force", "with --finish or --abort: continue although clients would be cut off");
     // Lets servers replace their links and local certificates, and requests on older connections end.
     private static final Duration SETTLING = Duration.ofSeconds(2);
     private static final String BY_HAND = "see \"Rotate by hand\" in docs/operate/rotation.md";
 
     private final Host host;
+    private final boolean forced;
     private final RotationFile own;
     private final RotatingCluster cluster;
 
-    private RotateCommand(Host host, HolderClient client) {
+    private RotateCommand(Host host, HolderClient client, boolean forced) {
+        this.forced = forced;
         this.host = host;
         this.own = new RotationFile(client.secret());
         this.cluster = new RotatingCluster(client);
@@ -57,7 +63,7 @@ public final class RotateCommand {
                         "rotate",
                         "add a new cluster secret on all servers; then --finish drops the old one",
                         "",
-                        List.of(FINISH, ABORT),
+                        List.of(FINISH, ABORT, FORCE),
                         RotateCommand::run)
                 .printingText();
     }
@@ -67,7 +73,11 @@ public final class RotateCommand {
         if (run.line().isSet(FINISH) && run.line().isSet(ABORT)) {
             throw Invocation.usage("--finish cannot be combined with --abort; give one of them");
         }
-        var command = new RotateCommand(run.host(), HolderClient.open(run));
+        if (run.line().isSet(FORCE) && !run.line().isSet(FINISH) && !run.line().isSet(ABORT)) {
+            throw Invocation.usage("--force applies only to --finish and --abort; omit it");
+        }
+        var command =
+                new RotateCommand(run.host(), HolderClient.open(run), run.line().isSet(FORCE));
         RotationFile own = command.own;
         requireReady("this command", own.state(), own.obstacle().orElse(""));
         try (FileChannel lock = FileChannel.open(
@@ -123,6 +133,7 @@ public final class RotateCommand {
             return;
         }
         requireAllReady(first);
+        requireUnused(first.from(), "Give each new files from etcdctl cert issue, and let it connect with them");
         // Also for the machines that have joined with the old secret.
         if (!own.state().equals(first.at(Stage.FINISHED))) {
             var _ = add(first, newSecret(first));
@@ -146,6 +157,9 @@ public final class RotateCommand {
                 throw failure("the new secret " + first.to()
                         + " already signs, so it is too late to abort; run etcdctl secret rotate --finish");
             }
+            requireUnused(first.to(), "Give each its previous files, and let it connect with them");
+        }
+        for (Rotation first : rotations) {
             Rotation aborted = first.at(Stage.ABORTED);
             cluster.take(new RotationStep(aborted, ""));
             if (own.state().allows(aborted)) {
@@ -154,6 +168,32 @@ public final class RotateCommand {
             list(aborted);
             say("The rotation is aborted. The secret " + first.to() + " and its certificates are no longer trusted.");
         }
+    }
+
+    private void requireUnused(String secret, String remedy) throws CommandFailure {
+        CutOff effect = cluster.cutOff(secret);
+        effect.notes().forEach(note -> host.printError("Warning: " + note));
+        List<String> lines = new ArrayList<>();
+        if (!effect.clients().isEmpty()) {
+            lines.add("dropping the secret " + secret + " cuts off these clients:");
+            effect.clients().forEach(client -> lines.add("  " + client));
+        }
+        if (!effect.unknown().isEmpty()) {
+            lines.add("some clients may use the secret " + secret + " unnoticed:");
+            effect.unknown().forEach(gap -> lines.add("  " + gap));
+        }
+        if (lines.isEmpty()) {
+            return;
+        }
+        String list = String.join("\n", lines);
+        if (!forced) {
+            throw failure(list + "\nNothing was changed. "
+                    + (effect.clients().isEmpty()
+                            ? "Upgrade or check those members"
+                            : remedy + "; retire an unused name with etcdctl cert revoke NAME")
+                    + ". Then repeat this command, or add --force to continue anyway.");
+        }
+        host.printError("Warning: " + list);
     }
 
     // The previous run may have been interrupted while it waited for the proxies.

@@ -17,6 +17,7 @@ import io.muster.member.cluster.RotationProtocol.RotationQuery;
 import io.muster.member.cluster.RotationProtocol.RotationReport;
 import io.muster.member.cluster.RotationProtocol.RotationStep;
 import io.muster.member.cluster.RotationProtocol.SeenProxy;
+import io.muster.traffic.inventory.CutOff;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -133,6 +134,20 @@ public final class RotatingCluster {
                         .noneMatch(
                                 each -> each.info().name().equals(proxy.report().name())))
                 .toList();
+    }
+
+    /// The clients that depend on a secret. Any member with an inventory asks the others.
+    CutOff cutOff(String secret) {
+        List<String> errors = new ArrayList<>();
+        for (Surveyed member : members) {
+            try {
+                return ask(member.info(), CutOff.PATH, new CutOff.Question(secret), CutOff.class);
+            } catch (CommandFailure e) {
+                errors.add(label(member.info()) + " cannot report the clients, as with release 0.3.0 ("
+                        + e.lines().replaceFirst("^Error: ", "") + ")");
+            }
+        }
+        return new CutOff(List.of(), errors, List.of());
     }
 
     /// The new secret of a rotation that is under way.

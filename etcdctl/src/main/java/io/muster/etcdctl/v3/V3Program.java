@@ -28,6 +28,7 @@ public final class V3Program {
     // These must not make an abbreviation of etcdctl 3 ambiguous.
     private static final Set<String> EXTENSIONS = Set.of(
             "cert",
+            "clients",
             "limit",
             "reserved",
             "secret",

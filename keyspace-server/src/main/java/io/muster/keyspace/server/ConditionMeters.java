@@ -7,6 +7,7 @@ import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.keyspace.wire.Exposure;
+import io.muster.traffic.inventory.CertificateFindings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -24,6 +25,8 @@ final class ConditionMeters implements MeterBinder {
                             "backup-age",
                             "backup-conflict",
                             "backup-target",
+                            CertificateFindings.EXPIRY_CHECK,
+                            CertificateFindings.SECRET_CHECK,
                             "copy",
                             "duplicate-name",
                             OTHER))

@@ -1,6 +1,7 @@
 package io.muster.api.clients;
 
 import io.muster.common.secret.CertifiedClient;
+import io.muster.common.tls.SubjectNames;
 import io.muster.http.tls.RequestCertificates;
 import io.muster.http.tls.ServerTls;
 import io.muster.traffic.Sender;
@@ -8,60 +9,137 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the [Sender] of a request, without its user.
+/// Finds the [Sender] of a request, without its user. The TLS session keeps what has been read from a certificate.
 public final class Senders {
     // An IPv6 address with a zone. Whatever is longer is no address.
     private static final int ADDRESS_CHARS = 64;
+    private static final String NAMED = Named.class.getName();
+    // Time for a handshake, and for a first request that names a user.
+    private static final long UNUSED_MILLIS = 2000;
+
+    /// A verified certificate.
+    ///
+    /// @param header the gRPC metadata in which a proxy has forwarded it; otherwise empty
+    private record Named(String header, X509Certificate certificate, String name, Optional<String> commonName) {
+        Named(String header, X509Certificate certificate) {
+            this(
+                    header,
+                    certificate,
+                    CertifiedClient.displayName(certificate).orElse(""),
+                    SubjectNames.commonName(certificate.getSubjectX500Principal()));
+        }
+    }
 
     private Senders() {}
 
     public static Sender of(Request request) {
         EndPoint endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
-        List<String> hops = request.getHeaders().getValuesList(HttpHeader.X_FORWARDED_FOR);
-        String claimed = hops.isEmpty() ? "" : hops.getLast();
-        return of(
-                endPoint,
-                RequestCertificates.isProxy(endPoint)
-                        ? RequestCertificates.of(request)
-                        : ServerTls.certificate(endPoint),
-                claimed);
+        HttpFields headers = request.getHeaders();
+        String claimed = headers.contains(HttpHeader.X_FORWARDED_FOR)
+                ? headers.getValuesList(HttpHeader.X_FORWARDED_FOR).getLast()
+                : "";
+        boolean proxy = RequestCertificates.isProxy(endPoint);
+        Optional<X509Certificate> shown = proxy ? RequestCertificates.of(request) : ServerTls.certificate(endPoint);
+        return of(endPoint, named(endPoint, shown), proxy, claimed);
     }
 
-    /// The sender of a gRPC call with this metadata.
+    /// The sender of a gRPC call with this metadata, after the port has admitted the call.
     public static Sender of(EndPoint endPoint, Function<String, @Nullable String> metadata) {
         String claimed = metadata.apply(RequestCertificates.ADDRESS_METADATA);
+        boolean proxy = RequestCertificates.isProxy(endPoint);
         return of(
                 endPoint,
-                RequestCertificates.isProxy(endPoint) ? forwarded(endPoint, metadata) : ServerTls.certificate(endPoint),
+                proxy ? forwarded(endPoint, metadata) : named(endPoint, ServerTls.certificate(endPoint)),
+                proxy,
                 claimed == null ? "" : claimed);
     }
 
-    private static Optional<X509Certificate> forwarded(EndPoint endPoint, Function<String, @Nullable String> metadata) {
+    /// The CN of the certificate that a proxy has forwarded with a gRPC call, after the port has admitted the call.
+    public static Optional<String> forwardedCommonName(EndPoint endPoint, Function<String, @Nullable String> metadata) {
+        Named named = RequestCertificates.isProxy(endPoint) ? forwarded(endPoint, metadata) : null;
+        return named == null ? Optional.empty() : named.commonName();
+    }
+
+    /// Whether any proxy has passed the request on.
+    public static boolean isForwarded(Sender sender) {
+        return !sender.proxy().isEmpty() || !sender.forwardedFor().isEmpty();
+    }
+
+    /// Who has opened a connection that has carried no request; empty for a proxy, or if it is too early to tell.
+    static Optional<Sender> ofUnused(EndPoint socket) {
+        // Not ServerTls.certificate: Jetty would keep its result from the middle of a handshake.
+        if (socket.getConnection() instanceof SslConnection tls) {
+            try {
+                var shown = (X509Certificate) tls.getSSLEngine().getSession().getPeerCertificates()[0];
+                return CertifiedClient.of(shown).orElse(null) instanceof CertifiedClient.Proxy
+                        ? Optional.empty()
+                        : Optional.of(of(socket, new Named("", shown), false, ""))
+                                .filter(_ -> socket.isOpen());
+            } catch (SSLPeerUnverifiedException _) {
+                // It has no certificate so far.
+            }
+        }
+        return System.currentTimeMillis() - socket.getCreatedTimeStamp() < UNUSED_MILLIS
+                ? Optional.empty()
+                : Optional.of(of(socket, null, false, "")).filter(_ -> socket.isOpen());
+    }
+
+    private static @Nullable Named named(EndPoint endPoint, Optional<X509Certificate> shown) {
+        if (shown.isEmpty()) {
+            return null;
+        }
+        SSLSession session = endPoint.getSslSessionData().sslSession();
+        return session.getValue(NAMED) instanceof Named known && known.certificate.equals(shown.get())
+                ? known
+                : keep(session, new Named("", shown.get()));
+    }
+
+    // The port verifies the certificate of every call, so this only has to decode each new one.
+    private static @Nullable Named forwarded(EndPoint endPoint, Function<String, @Nullable String> metadata) {
+        String header = metadata.apply(RequestCertificates.METADATA);
+        if (header == null || header.isEmpty()) {
+            return null;
+        }
+        SSLSession session = endPoint.getSslSessionData().sslSession();
+        if (session.getValue(NAMED) instanceof Named known && known.header.equals(header)) {
+            return known;
+        }
         try {
-            return RequestCertificates.verifyForwarded(endPoint, metadata.apply(RequestCertificates.METADATA));
+            return RequestCertificates.verifyForwarded(endPoint, header)
+                    .map(verified -> keep(session, new Named(header, verified)))
+                    .orElse(null);
         } catch (CertificateException _) {
             // It has been revoked since the call was admitted, which closes the connection.
-            return Optional.empty();
+            return null;
         }
     }
 
-    private static Sender of(EndPoint endPoint, Optional<X509Certificate> certificate, String hops) {
-        String name = certificate.flatMap(CertifiedClient::displayName).orElse("");
+    private static Named keep(SSLSession session, Named named) {
+        session.putValue(NAMED, named);
+        return named;
+    }
+
+    private static Sender of(EndPoint endPoint, @Nullable Named named, boolean proxy, String hops) {
+        String name = named == null ? "" : named.name;
+        X509Certificate certificate = named == null ? null : named.certificate;
         InetAddress remote = endPoint.getRemoteSocketAddress() instanceof InetSocketAddress inet
                 ? inet.getAddress()
                 : InetAddress.getLoopbackAddress();
         String lastHop = hops.substring(hops.lastIndexOf(',') + 1).strip();
         String claimed = lastHop.length() <= ADDRESS_CHARS ? lastHop : "";
-        return !claimed.isEmpty() && RequestCertificates.isProxy(endPoint)
-                ? new Sender("", name, certificate.orElse(null), claimed, remote.getHostAddress(), "")
-                : new Sender("", name, certificate.orElse(null), remote.getHostAddress(), "", claimed);
+        return !claimed.isEmpty() && proxy
+                ? new Sender("", name, certificate, claimed, remote.getHostAddress(), "")
+                : new Sender("", name, certificate, remote.getHostAddress(), "", claimed);
     }
 }

@@ -12,6 +12,7 @@ record Banner(boolean v2, boolean v3, Section at, String user, String logIn) {
         MEMBERS,
         V2_KEYS,
         V3_KEYS,
+        CLIENTS,
         NONE
     }
 
@@ -27,8 +28,15 @@ record Banner(boolean v2, boolean v3, Section at, String user, String logIn) {
         return at == Section.V3_KEYS;
     }
 
+    boolean atClients() {
+        return at == Section.CLIENTS;
+    }
+
     /// What the paths for logging in and out start with.
     String base() {
+        if (atClients()) {
+            return ClientsConsole.PATH;
+        }
         return atV3Keys() || !v2 ? V3ConsoleRoutes.PREFIX : "";
     }
 }

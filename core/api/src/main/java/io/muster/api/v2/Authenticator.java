@@ -109,12 +109,21 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
         Content.Sink.write(exchange.response(), true, "{\"message\":\"" + message + "\"}", exchange.callback());
     }
 
+    /// Whether a user has the root role at present, in the API whose users are the administrators.
+    boolean isAdmin(Caller.Known known) {
+        return user(known, administrators())
+                .filter(user -> user.roleNames().contains(Role.ROOT))
+                .isPresent();
+    }
+
     /// Serves a request once its sender is known. That is at once if no password must be checked, otherwise
     /// later on the thread that serves the connection.
     ///
+    /// While v2 auth is disabled, the root users of v3 are known instead.
+    ///
     /// @param service must not block
     void identify(Request request, Response response, Callback callback, Consumer<? super Caller> service) {
-        identify(access.get(), request, response, callback, service);
+        identify(administrators(), request, response, callback, service);
     }
 
     private void identify(
@@ -196,6 +205,11 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
     /// Whether the caller is still a user with the same password.
     boolean isPresent(Caller.Known known) {
         return user(known, access.get()).isPresent();
+    }
+
+    private Access administrators() {
+        Access v2 = access.get();
+        return v2.enabled() ? v2 : v3Roots.get();
     }
 
     private Access administrators(Exchange exchange) {

@@ -10,6 +10,7 @@ import io.muster.keyspace.reserved.ReservedAccess;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpFields;
@@ -22,9 +23,12 @@ import org.eclipse.jetty.util.Callback;
 /// of the password, and when nobody uses it for half a day. It counts for pages alone, never for the APIs.
 final class BrowserSessions implements Doorkeeper {
     private final Authenticator authenticator;
+    private final BooleanSupplier lacksUsers;
     private final SessionCookies<Caller.Known> sessions;
 
-    BrowserSessions(Authenticator authenticator, long memberId) {
+    /// @param lacksUsers whether the member is still receiving the users, and so cannot tell who is an administrator
+    BrowserSessions(Authenticator authenticator, long memberId, BooleanSupplier lacksUsers) {
+        this.lacksUsers = lacksUsers;
         this.authenticator = authenticator;
         this.sessions = new SessionCookies<>("muster", memberId);
     }
@@ -41,6 +45,17 @@ final class BrowserSessions implements Doorkeeper {
 
     private Person person(Request request, Supplier<Caller> caller) {
         return new Person(authenticator, caller, authenticator.reserved().of(request, caller));
+    }
+
+    @Override
+    public Supplier<Standing> standing(Request request) {
+        Optional<String> session = sessions.use(request);
+        Exchange exchange = Exchange.of(request);
+        return () -> {
+            Optional<Caller.Known> known = session.flatMap(sessions::peek);
+            boolean administrator = known.filter(authenticator::isAdmin).isPresent() || authenticator.isAdmin(exchange);
+            return new Standing(known.map(Caller.Known::name).orElse(""), administrator && !lacksUsers.getAsBoolean());
+        };
     }
 
     // A page that stays open shows nothing more once its visitor has logged out, and does not keep the session alive.

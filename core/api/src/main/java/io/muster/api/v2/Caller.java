@@ -28,6 +28,11 @@ sealed interface Caller {
 
     /// The sender of a request, with its user once that is identified.
     static Sender senderOf(Exchange exchange) {
-        return Senders.of(exchange.request()).as(exchange.caller() instanceof Known known ? known.name() : "");
+        return Senders.of(exchange.request()).as(userOf(exchange));
+    }
+
+    /// Empty unless the user of a request has been identified.
+    static String userOf(Exchange exchange) {
+        return exchange.caller() instanceof Known known ? known.name() : "";
     }
 }

@@ -7,6 +7,9 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.muster.api.Dialect;
 import io.muster.api.Emulation;
 import io.muster.api.Passwords;
+import io.muster.api.clients.ClientMonitor;
+import io.muster.api.clients.ClientSurvey;
+import io.muster.api.console.ClientsConsole;
 import io.muster.api.console.Console;
 import io.muster.api.console.ConsoleRoutes;
 import io.muster.api.console.V3Console;
@@ -64,7 +67,10 @@ public final class ClientApi implements AutoCloseable {
     private final PortThrottle limits;
     private final V3Port v3;
     private final BooleanSupplier servesV3;
+    private final ClientSurvey clients;
+    private final ClientMonitor clientMonitor;
     private final Javalin javalin;
+    private @Nullable ClientsConsole clientsConsole;
     private @Nullable Console console;
     private volatile @Nullable BrowserSessions sessions;
     private @Nullable RouteHandler v3Console;
@@ -107,6 +113,8 @@ public final class ClientApi implements AutoCloseable {
         this.secret = secret;
         this.closeRevoked = closeRevoked;
         this.servesV3 = servesV3;
+        this.clients = new ClientSurvey(member, this.v3.clients(), secret.map(SecretSettings::file));
+        this.clientMonitor = new ClientMonitor(member, this.v3.clients(), clients, meters);
         this.javalin = Javalin.create(config -> configure(config, sockets, settings));
     }
 
@@ -172,6 +180,7 @@ public final class ClientApi implements AutoCloseable {
                 meters,
                 passwordCost);
         api.javalin.start();
+        api.clientMonitor.start(api.javalin.jettyServer().server());
         api.lookAtLeader();
         return api;
     }
@@ -188,7 +197,11 @@ public final class ClientApi implements AutoCloseable {
             if (console != null) {
                 console.close();
             }
+            if (clientsConsole != null) {
+                clientsConsole.close();
+            }
         }
+        clientMonitor.close();
         v3.close();
         javalin.stop();
         keys.close();
@@ -212,7 +225,8 @@ public final class ClientApi implements AutoCloseable {
                 settings,
                 v2,
                 () -> v3.settings().enabled() && member.v3InUse().isDone(),
-                limits)));
+                limits,
+                v3.clients())));
         HttpServerSetup.listen(config, sockets, usage, v3);
         // first, because it has most requests
         new KeysRoute(keys, authenticator).addTo(routes, settings.maxRequestBytes());
@@ -235,11 +249,13 @@ public final class ClientApi implements AutoCloseable {
                 .map(HttpServerSetup.Listener::tls)
                 .anyMatch(tls -> tls != null && tls.requiresCertificate());
         new LimitApi(member, v3Roots, limits::isRoot, secret.isPresent(), certificates).addTo(membership);
-        secret.ifPresent(given -> new RotationApi(member, given.file()).addTo(new MessageRoutes(routes, () -> true)));
+        secret.ifPresent(
+                given -> new RotationApi(member, given.file(), clients).addTo(new MessageRoutes(routes, () -> true)));
         secret.ifPresent(given -> new CertificateApi(member, given, closeRevoked).addTo(membership));
         secret.ifPresent(_ -> new ReservationApi(member).addTo(membership));
         member.conditions().include(() -> namesakes.findings(member.members()));
         new DoctorApi(member).addTo(routes);
+        new ClientsApi(clients).addTo(routes);
         new SnapshotApi(member, origin).addTo(routes);
         new AuthApi(member, passwords).addTo(routes);
         if (dialect.hasFirstPaths()) {
@@ -272,6 +288,7 @@ public final class ClientApi implements AutoCloseable {
         ConsoleRoutes pages = new ConsoleRoutes(this::console);
         if (settings.v2() || v3.settings().enabled()) {
             pages.addAssetsTo(routes);
+            ClientsConsole.addTo(routes, exchange -> clientsConsole().serve(exchange));
         }
         if (settings.v2()) {
             pages.addTo(routes, settings.maxRequestBytes(), v2::isOpen);
@@ -291,11 +308,9 @@ public final class ClientApi implements AutoCloseable {
     // Made for the first browser: what it needs takes a member several MB.
     private synchronized Console console() {
         if (console == null) {
-            var doorkeeper = new BrowserSessions(authenticator, member.id());
-            sessions = doorkeeper;
             console = new Console(
                     member,
-                    doorkeeper,
+                    sessions(),
                     usage,
                     new Cors(settings.corsOrigins()),
                     v3.settings().enabled());
@@ -307,6 +322,28 @@ public final class ClientApi implements AutoCloseable {
         BrowserSessions open = sessions;
         exchange.attach();
         return open == null ? "" : open.visitor(exchange.request()).name();
+    }
+
+    private synchronized ClientsConsole clientsConsole() {
+        if (clientsConsole == null) {
+            clientsConsole = new ClientsConsole(
+                    clients,
+                    sessions(),
+                    usage,
+                    new Cors(settings.corsOrigins()),
+                    v2::isOpen,
+                    v3.settings().enabled());
+        }
+        return clientsConsole;
+    }
+
+    private synchronized BrowserSessions sessions() {
+        BrowserSessions open = sessions;
+        if (open == null) {
+            open = new BrowserSessions(authenticator, member.id(), member::isPartial);
+            sessions = open;
+        }
+        return open;
     }
 
     private void lookAtLeader() {

@@ -1,6 +1,8 @@
 package io.muster.api.v2;
 
+import io.muster.api.clients.ClientTracker;
 import io.muster.api.keys.ClientSettings;
+import io.muster.common.admission.Audience;
 import io.muster.http.server.EntryHandler;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.PlainText;
@@ -25,6 +27,7 @@ final class RequestDispatcher extends EntryHandler {
     private final V2Switch v2;
     private final BooleanSupplier hasV3Data;
     private final PortThrottle limits;
+    private final ClientTracker clients;
 
     RequestDispatcher(
             Routes routes,
@@ -32,11 +35,13 @@ final class RequestDispatcher extends EntryHandler {
             ClientSettings settings,
             V2Switch v2,
             BooleanSupplier hasV3Data,
-            PortThrottle limits) {
+            PortThrottle limits,
+            ClientTracker clients) {
         super(routes, usage, settings.hosts(), settings.corsOrigins());
         this.v2 = v2;
         this.hasV3Data = hasV3Data;
         this.limits = limits;
+        this.clients = clients;
     }
 
     @Override
@@ -72,7 +77,16 @@ final class RequestDispatcher extends EntryHandler {
     }
 
     @Override
+    protected void routed(Exchange exchange) {
+        // The v3 port counts the calls of these routes, because only it knows their users.
+        if (exchange.route().audience() != Audience.V3_USERS) {
+            clients.routed(exchange, Caller::userOf);
+        }
+    }
+
+    @Override
     protected void serve(Exchange exchange, RouteHandler route) {
+        clients.served(exchange);
         limits.serve(exchange, route);
     }
 

@@ -1,5 +1,6 @@
 package io.muster.api.v2;
 
+import io.muster.api.clients.ClientSurvey;
 import io.muster.api.v2.MessageRoutes.Denial;
 import io.muster.common.admission.Audience;
 import io.muster.common.etcd.ClusterSecret;
@@ -8,6 +9,7 @@ import io.muster.common.secret.Rotation;
 import io.muster.common.secret.RotationFile;
 import io.muster.common.secret.SecretFile;
 import io.muster.http.server.Exchange;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.member.MemberView;
 import io.muster.member.cluster.LeaveProtocol.Roster;
 import io.muster.member.cluster.RotationProtocol;
@@ -16,6 +18,7 @@ import io.muster.member.cluster.RotationProtocol.RotationQuery;
 import io.muster.member.cluster.RotationProtocol.RotationReport;
 import io.muster.member.cluster.RotationProtocol.RotationStep;
 import io.muster.member.cluster.RotationProtocol.SeenProxy;
+import io.muster.traffic.inventory.CutOff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -36,13 +39,15 @@ final class RotationApi {
 
     private final MemberView member;
     private final RotationFile file;
+    private final ClientSurvey clients;
     private final long started = System.nanoTime();
     // By instance, oldest first. Guarded by this.
     private final SequencedMap<Long, Poll> polls = new LinkedHashMap<>();
 
     private record Poll(ProxyReport report, String address, long nanoTime) {}
 
-    RotationApi(MemberView member, SecretFile file) {
+    RotationApi(MemberView member, SecretFile file, ClientSurvey clients) {
+        this.clients = clients;
         this.member = member;
         this.file = new RotationFile(file);
     }
@@ -51,6 +56,7 @@ final class RotationApi {
         Audience holders = Audience.SECRET_HOLDERS;
         routes.add(RotationProtocol.MEMBERS, holders, COMMAND, RotationQuery.class, (query, _) -> roster(query));
         routes.add(RotationProtocol.REPORT, holders, COMMAND, RotationQuery.class, (query, _) -> report(query));
+        routes.add(CutOff.PATH, holders, COMMAND, CutOff.Question.class, (question, _) -> cutOff(question));
         routes.add(RotationProtocol.PUSH, holders, COMMAND, RotationStep.class, this::push);
         routes.add(RotationProtocol.PULL, holders, COMMAND, Rotation.class, this::pull);
         routes.add(RotationProtocol.POLL, holders, "etcd --proxy=on", ProxyReport.class, (report, exchange) -> {
@@ -61,10 +67,21 @@ final class RotationApi {
 
     private Roster roster(RotationQuery query) throws Denial {
         requireSelf(query);
+        requireCurrent();
+        return new Roster(member.clusterId(), member.members(), member.voters(), member.targetSize());
+    }
+
+    private CutOff cutOff(CutOff.Question question) throws Denial {
+        requireCurrent();
+        ClusterRecord cluster = member.cluster();
+        return CutOff.of(
+                question.secret(), clients.cluster().join(), cluster.clients().issued(), cluster.revocations());
+    }
+
+    private void requireCurrent() throws Denial {
         if (member.keyspace().barrier().join().isPresent()) {
             throw new Denial(503, "it has no quorum");
         }
-        return new Roster(member.clusterId(), member.members(), member.voters(), member.targetSize());
     }
 
     private RotationReport report(RotationQuery query) throws Denial {

@@ -21,6 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /// The members as this member knows them. The keyspace is more recent than the data directory, which holds
 /// the members at the first start.
@@ -40,6 +41,7 @@ public final class KnownMembers implements ClusterView {
     private final LongSupplier appliedIndex;
     private final LongSupplier history;
     private volatile Function<String, Optional<String>> sides = _ -> Optional.empty();
+    private volatile UnaryOperator<String> clients = _ -> "";
 
     KnownMembers(
             MemberIdentity identity,
@@ -116,6 +118,16 @@ public final class KnownMembers implements ClusterView {
         if (!leavingOthers.getAsBoolean()) {
             gone.complete(null);
         }
+    }
+
+    /// Sets what responds to [#reportClients].
+    public void reportClientsWith(UnaryOperator<String> responder) {
+        clients = responder;
+    }
+
+    @Override
+    public String reportClients(String question) {
+        return clients.apply(question);
     }
 
     /// Sets what responds to [#compareSides], which itself needs the members.

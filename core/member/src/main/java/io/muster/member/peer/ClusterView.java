@@ -40,6 +40,11 @@ public interface ClusterView {
         return Optional.empty();
     }
 
+    /// Responds to [PeerLinks#clientsOf]; empty while this member serves no clients. It may take a moment.
+    default String reportClients(String question) {
+        return "";
+    }
+
     /// The cluster version, as far as this member has applied the log.
     int version();
 

@@ -16,13 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The requests of peer HTTP that members send each other, as frames, for a member that cannot be dialled.
+/// Reports of clients always take this way.
 /// May be used from any thread.
 final class LinkCalls {
     static final byte FIGURES = 1;
     static final byte SIDE = 2;
+    static final byte CLIENTS = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkCalls.class);
     private static final long TIMEOUT_SECONDS = 2;
+    private static final long CLIENTS_TIMEOUT_SECONDS = 4;
+    private static final int RESPONSE_BYTES_MAX = 8 << 20;
     private static final int HEADER = 1 + Long.BYTES + 1;
     private static final int RESPONDERS_MAX = 32;
 
@@ -49,7 +53,8 @@ final class LinkCalls {
         if (!links.send(to, frame(FrameKind.CALL, call.number, subject, text))) {
             response.complete(Optional.empty());
         }
-        return response.completeOnTimeout(Optional.empty(), TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        long timeout = subject == CLIENTS ? CLIENTS_TIMEOUT_SECONDS : TIMEOUT_SECONDS;
+        return response.completeOnTimeout(Optional.empty(), timeout, TimeUnit.SECONDS)
                 .whenCompleteAsync((_, _) -> pending.remove(call), Thread::startVirtualThread);
     }
 
@@ -61,7 +66,8 @@ final class LinkCalls {
         if (kind != FrameKind.CALL && kind != FrameKind.CALL_RESPONSE) {
             return false;
         }
-        if (frame.remaining() < HEADER || frame.remaining() > HEADER + SideCalls.MAX_BYTES) {
+        int max = kind == FrameKind.CALL ? SideCalls.MAX_BYTES : RESPONSE_BYTES_MAX;
+        if (frame.remaining() < HEADER || frame.remaining() > HEADER + max) {
             throw new IllegalArgumentException("request or response of " + frame.remaining() + " bytes");
         }
         long number = frame.position(frame.position() + 1).getLong();
@@ -89,6 +95,10 @@ final class LinkCalls {
             return switch (subject) {
                 case FIGURES -> PeerFigures.write(cluster.figures());
                 case SIDE -> cluster.compareSides(text).orElse("");
+                case CLIENTS -> {
+                    String ascii = cluster.reportClients(text);
+                    yield ascii.length() <= RESPONSE_BYTES_MAX ? ascii : "";
+                }
                 default -> "";
             };
         } catch (IOException | IllegalArgumentException e) {

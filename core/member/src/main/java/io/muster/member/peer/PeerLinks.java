@@ -61,6 +61,11 @@ public interface PeerLinks extends AutoCloseable {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
+    /// Asks a member about its clients, over the link. Completes within a few seconds; empty without a response.
+    default CompletableFuture<Optional<String>> clientsOf(long member, String question) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
     /// Sends this member's statement about its side of a split cluster to whoever responds at the member's peer URLs.
     /// Completes within a few seconds with that process's statement; empty if it makes none. A member that
     /// [#isOneWay] gets it over the link.

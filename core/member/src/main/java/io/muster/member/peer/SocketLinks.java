@@ -183,6 +183,11 @@ public final class SocketLinks implements PeerLinks {
     }
 
     @Override
+    public CompletableFuture<Optional<String>> clientsOf(long member, String question) {
+        return linkCalls.call(member, LinkCalls.CLIENTS, question);
+    }
+
+    @Override
     public CompletableFuture<Optional<MemberFigures>> figuresOf(long member) {
         return isOneWay(member) || search.hasMoved(member)
                 ? linkCalls.call(member, LinkCalls.FIGURES, "").thenApply(text -> text.flatMap(PeerFigures::read))

@@ -101,6 +101,12 @@ public final class MemberLinks implements Outbox {
         return open == null ? CompletableFuture.completedFuture(Optional.empty()) : open.figuresOf(member);
     }
 
+    /// See [PeerLinks#clientsOf].
+    public CompletableFuture<Optional<String>> clientsOf(long member, String question) {
+        PeerLinks open = links;
+        return open == null ? CompletableFuture.completedFuture(Optional.empty()) : open.clientsOf(member, question);
+    }
+
     /// See [PeerLinks#hasCalledAll].
     public boolean hasCalledAll() {
         PeerLinks open = links;

@@ -38,6 +38,7 @@ public enum Feature {
     ANNOUNCED_PAUSES(4),
     APPLY_DELAY_REPORTS(4),
     BACKUP_PROOFS(5),
+    CLIENT_REPORTS(5),
     FIRST_START(5),
     KEEPALIVE_RELAY(4),
     LINK_PINGS(4),

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.EndPoint;
@@ -22,8 +23,11 @@ import org.jspecify.annotations.Nullable;
 public abstract class LineWriter extends IteratingCallback {
     private static final byte[] CRLF = {'\r', '\n'};
 
+    private static final String COUNTER = LineWriter.class.getName();
+
     private final Response response;
     private final EndPoint endPoint;
+    private final @Nullable AtomicLong directBytes;
     private final boolean chunked;
 
     // Used only by the thread that iterates, which is one at a time.
@@ -40,6 +44,12 @@ public abstract class LineWriter extends IteratingCallback {
         this.response = response;
         this.endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
         this.chunked = request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1;
+        this.directBytes = (AtomicLong) request.getAttribute(COUNTER);
+    }
+
+    /// Has the writer of a request count the bytes that bypass the response, and so its own count.
+    public static void countDirectWrites(Request request, AtomicLong counter) {
+        request.setAttribute(COUNTER, counter);
     }
 
     /// Called once, when everything has been sent or sending has failed.
@@ -117,6 +127,9 @@ public abstract class LineWriter extends IteratingCallback {
             headSent = true;
             response.write(lastSent, line == null ? BufferUtil.EMPTY_BUFFER : ByteBuffer.wrap(line), this);
         } else {
+            if (directBytes != null) {
+                directBytes.addAndGet(line.length);
+            }
             endPoint.write(this, framed(line));
         }
         return Action.SCHEDULED;

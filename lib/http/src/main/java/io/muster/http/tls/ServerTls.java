@@ -152,16 +152,27 @@ public final class ServerTls {
 
     private void closeIfRejected(EndPoint socket, SSLSession session) {
         try {
-            requireCurrent((X509Certificate) session.getPeerCertificates()[0]);
-            Optional<X509Certificate> forwarded = RequestCertificates.lastForwarded(session);
-            if (forwarded.isPresent()) {
-                requireCurrent(forwarded.get());
+            X509Certificate own = (X509Certificate) session.getPeerCertificates()[0];
+            if (!closeUnlessCurrent(socket, own)) {
+                RequestCertificates.lastForwarded(session).ifPresent(client -> closeUnlessCurrent(socket, client));
             }
         } catch (SSLPeerUnverifiedException _) {
             // The end of its handshake makes the same check.
+        }
+    }
+
+    private boolean closeUnlessCurrent(EndPoint socket, X509Certificate shown) {
+        try {
+            requireCurrent(shown);
+            return false;
         } catch (CertificateException e) {
-            LOG.info("closing the connection from {}: {}", socket.getRemoteSocketAddress(), e.getMessage());
+            LOG.info(
+                    "closing the connection from {}: {} ({})",
+                    socket.getRemoteSocketAddress(),
+                    e.getMessage(),
+                    shown.getSubjectX500Principal().getName().replaceAll("\\p{C}", "?"));
             socket.close();
+            return true;
         }
     }
 

@@ -2,6 +2,7 @@ package io.muster.api.v3.port;
 
 import com.google.protobuf.Message;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.api.clients.ClientTracker;
 import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Reply;
@@ -36,6 +37,7 @@ public final class PortCalls {
 
     private final V3Dispatcher dispatcher;
     private final PartMemory parts;
+    private final ClientTracker clients;
     private final BooleanSupplier stopping;
     private final CallMeters meters;
     private final RequestDurations durations;
@@ -46,10 +48,12 @@ public final class PortCalls {
             V3Dispatcher dispatcher,
             V3Settings settings,
             PartMemory parts,
+            ClientTracker clients,
             MeterRegistry registry,
             BooleanSupplier stopping) {
         this.dispatcher = dispatcher;
         this.parts = parts;
+        this.clients = clients;
         this.stopping = stopping;
         dispatcher.methods().forEach(method -> methods.put(method.name(), method));
         this.meters = new CallMeters(methods.values(), settings.extensiveMetrics(), registry);
@@ -81,8 +85,9 @@ public final class PortCalls {
             V3Method.Unary<Q, A> method, Q request, RemoteClient client) {
         CompletableFuture<Result<V3Reply<A>>> result = new CompletableFuture<>();
         OpenUnary<A> call = new OpenUnary<>(meters.of(method), client, result);
-        if (call.begin()) {
+        if (call.begin(mayWait(method))) {
             call.counters.received(request);
+            call.tally.received(request);
             String type = durations.typeOf(method, request);
             long begun = durations.now();
             var _ = dispatcher.call(method, request, client).thenAccept(outcome -> {
@@ -109,7 +114,7 @@ public final class PortCalls {
     public <Q extends Message, A extends Message> V3Requests<Q> open(
             V3Method.Streaming<Q, A> method, V3Responses<A> responses, RemoteClient client) {
         OpenStream<Q, A> call = new OpenStream<>(meters.of(method), client, responses);
-        if (call.begin()) {
+        if (call.begin(true)) {
             call.requests = dispatcher.open(method, call, client);
         }
         return call;
@@ -147,6 +152,7 @@ public final class PortCalls {
     private abstract class Open {
         final CallMeters.OfMethod counters;
         final RemoteClient client;
+        final CallTally tally;
 
         // gRPC's number for the status. A call that ends without one was cancelled.
         volatile int status = V3Error.Code.CANCELLED.number();
@@ -154,6 +160,7 @@ public final class PortCalls {
         Open(CallMeters.OfMethod counters, RemoteClient client) {
             this.counters = counters;
             this.client = client;
+            this.tally = new CallTally(clients.connection(client.endPoint()), client);
         }
 
         abstract void fail(V3Error error);
@@ -163,11 +170,13 @@ public final class PortCalls {
         }
 
         /// False if the port is stopping; the call has failed then.
-        final boolean begin() {
+        final boolean begin(boolean lasting) {
+            tally.begin(lasting);
             long begun = counters.started(client.apiVersion());
             open.add(this);
             var _ = client.ended().thenRun(() -> {
                 open.remove(this);
+                tally.end();
                 counters.handled(status, begun);
             });
             if (stopping.getAsBoolean()) {
@@ -208,6 +217,7 @@ public final class PortCalls {
             }
             status = 0;
             counters.sent(size);
+            tally.sent(reply.outline());
             result.complete(Result.of(reply));
         }
 
@@ -234,6 +244,7 @@ public final class PortCalls {
         @Override
         public CompletionStage<Void> take(Q message) {
             counters.received(message);
+            tally.received(message);
             V3Requests<Q> handler = requests;
             return handler == null ? CompletableFuture.completedFuture(null) : handler.take(message);
         }
@@ -254,6 +265,7 @@ public final class PortCalls {
                 fail(tooLarge(size));
             } else {
                 counters.sent(size);
+                tally.sent(reply.outline());
                 responses.send(reply);
             }
         }

@@ -1,9 +1,9 @@
 package io.muster.api.v3.port;
 
 import com.google.protobuf.Message;
+import io.muster.api.clients.Senders;
 import io.muster.api.v3.call.V3Client;
 import io.muster.common.admission.Allowance;
-import io.muster.common.tls.SubjectNames;
 import io.muster.grpc.V2Report;
 import io.muster.http.tls.RequestCertificates;
 import io.muster.http.tls.ServerTls;
@@ -16,8 +16,6 @@ import io.muster.traffic.limit.Throttle;
 import io.muster.traffic.limit.Turn;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.security.cert.CertificateException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The client of one call on a connection. It reads everything at once, because a call may outlive its request.
 public final class RemoteClient implements V3Client, ResponseMemory {
-    private static final List<String> PROXIED = List.of("via", "forwarded", "x-forwarded-for");
     // A larger response is read while it is sent. JSON is printed whole, which takes several times its size.
     private static final int WHOLE_BYTES = 2 << 20;
     private static final long WHOLE_JSON_BYTES = 128 << 10;
@@ -46,7 +43,9 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     private final Throttle throttle;
     private volatile @Nullable CompletionStage<Void> errorDue;
     private final CompletionStage<Void> ended;
+    private final EndPoint endPoint;
     private volatile Sender sender;
+    private Runnable onIdentified = () -> {};
 
     /// @param metadata reads gRPC metadata, or its equivalent on the gateway, by its name in lower case
     public RemoteClient(
@@ -57,6 +56,7 @@ public final class RemoteClient implements V3Client, ResponseMemory {
             Allowance memory,
             Throttle throttle,
             CompletionStage<Void> ended) {
+        this.endPoint = endPoint;
         this.sender = sender;
         this.viaGateway = viaGateway;
         this.certified = RequestCertificates.isCertified(endPoint);
@@ -77,24 +77,24 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     // A proxy shows its own certificate for every client. So does one in front of a proxy that forwards certificates.
     private static Optional<String> certificateName(
             EndPoint endPoint, boolean viaGateway, Function<String, @Nullable String> metadata) {
-        List<String> proxied =
-                PROXIED.stream().filter(name -> metadata.apply(name) != null).toList();
-        if (proxied.isEmpty()) {
-            return ServerTls.commonName(endPoint);
+        String via = metadata.apply("via");
+        boolean other = metadata.apply("forwarded") != null || metadata.apply("x-forwarded-for") != null;
+        if (via == null) {
+            return other ? Optional.empty() : ServerTls.commonName(endPoint);
         }
         // On the gateway, the client chooses all metadata.
-        if (viaGateway
-                || !proxied.equals(List.of("via"))
-                || String.valueOf(metadata.apply("via")).contains(",")) {
-            return Optional.empty();
-        }
-        try {
-            return RequestCertificates.verifyForwarded(endPoint, metadata.apply(RequestCertificates.METADATA))
-                    .flatMap(forwarded -> SubjectNames.commonName(forwarded.getSubjectX500Principal()));
-        } catch (CertificateException _) {
-            // It has been revoked since the call was admitted, which closes the connection.
-            return Optional.empty();
-        }
+        return viaGateway || other || via.contains(",")
+                ? Optional.empty()
+                : Senders.forwardedCommonName(endPoint, metadata);
+    }
+
+    EndPoint endPoint() {
+        return endPoint;
+    }
+
+    /// Runs a task once the call is admitted. Call before it is dispatched.
+    void onIdentified(Runnable task) {
+        onIdentified = task;
     }
 
     /// Has the user once the call is admitted.
@@ -105,6 +105,7 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     @Override
     public void identified(String user) {
         sender = sender.as(user);
+        onIdentified.run();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.muster.api.v3.port;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.api.clients.ClientTracker;
 import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.api.v3.response.PartMemory;
 import io.muster.common.admission.Allowance;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// clients are expected.
 public final class V3Port implements Http2Service, AutoCloseable {
     private final Source source;
+    private final ClientTracker clients = new ClientTracker();
     private final MeterRegistry meters;
     private final Object starting = new Object();
     private final AtomicBoolean loading = new AtomicBoolean();
@@ -76,6 +78,11 @@ public final class V3Port implements Http2Service, AutoCloseable {
 
     public V3Settings settings() {
         return source.settings();
+    }
+
+    /// What enters this port's clients in the inventory, whichever API they use.
+    public ClientTracker clients() {
+        return clients;
     }
 
     /// The largest message that reaches the API.
@@ -129,7 +136,7 @@ public final class V3Port implements Http2Service, AutoCloseable {
         synchronized (starting) {
             known = calls;
             if (known == null) {
-                known = new PortCalls(source.dispatcher().get(), settings(), parts, meters, () -> stopping);
+                known = new PortCalls(source.dispatcher().get(), settings(), parts, clients, meters, () -> stopping);
                 calls = known;
             }
             return known;
