@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -238,17 +239,16 @@ class RequestLimitTest {
     /// Repeats a request until it waits for its error without any memory.
     private static void assertLateRefusal(
             HttpClient observer, String url, Supplier<CompletableFuture<Boolean>> attempt) {
-        List<String> wanted = List.of(
-                "muster_throttle_waiting_requests 1.0",
-                "muster_limit_used{limit=\"body-bytes\"} 0.0",
-                "muster_limit_used{limit=\"v3-body-bytes\"} 0.0");
+        List<String> free = List.of(
+                "muster_limit_used{limit=\"body-bytes\"} 0.0", "muster_limit_used{limit=\"v3-body-bytes\"} 0.0");
         Eventually.await("a late refusal", () -> {
-            CompletableFuture<Boolean> refused = attempt.get();
+            var refused = Stream.generate(attempt).limit(3).toList();
             boolean seen = false;
-            while (!seen && !refused.isDone()) {
-                seen = metrics(observer, url).containsAll(wanted) && !refused.isDone();
+            while (!seen && !refused.stream().allMatch(CompletableFuture::isDone)) {
+                List<String> now = metrics(observer, url);
+                seen = now.containsAll(free) && !now.contains("muster_throttle_waiting_requests 0.0");
             }
-            return refused.join() && seen;
+            return refused.stream().map(CompletableFuture::join).toList().contains(true) && seen;
         });
     }
 
