@@ -94,7 +94,7 @@ final class PortThrottle {
             return;
         }
         AtomicBoolean left = new AtomicBoolean();
-        CompletableFuture<Turn> turn = throttle.enter(acting, exchange.body().length, Throttle.Wait.SHORT, left::get);
+        CompletableFuture<Turn> turn = throttle.enter(acting, exchange.body().length, Throttle.Wait.V2, left::get);
         if (turn.isDone()) {
             proceed(turn.join(), exchange, route);
             return;

@@ -132,7 +132,7 @@ final class CallAdmission implements V3Dispatcher {
         if (!counts(request)) {
             return admission;
         }
-        return admission.thenCompose(admitted -> client.turn("", request, Throttle.Wait.SHORT)
+        return admission.thenCompose(admitted -> client.turn("", request, Throttle.Wait.V3)
                 .thenApply(turn -> turn instanceof Turn.Refused refused && admitted instanceof Result.Ok
                         ? new V3Error(V3Error.Code.RESOURCE_EXHAUSTED, refused.text()).<V3Call>result()
                         : admitted));
@@ -141,7 +141,7 @@ final class CallAdmission implements V3Dispatcher {
     // A refusal ends the stream with all its watches. etcd's clients resume a stream only after UNAVAILABLE.
     private static <Q extends Message> CompletionStage<Void> takeInTurn(
             Q message, V3Requests<Q> handler, V3Responses<?> responses, V3Client client) {
-        Throttle.Wait wait = message instanceof WatchRequest ? Throttle.Wait.LONG : Throttle.Wait.SHORT;
+        Throttle.Wait wait = message instanceof WatchRequest ? Throttle.Wait.WATCH : Throttle.Wait.V3;
         return client.turn("", message, wait).thenCompose(turn -> {
             if (turn instanceof Turn.Refused refused) {
                 responses.fail(new V3Error(V3Error.Code.UNAVAILABLE, refused.text()));

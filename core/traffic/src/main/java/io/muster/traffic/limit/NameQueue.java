@@ -20,6 +20,7 @@ final class NameQueue {
     int places;
 
     long bytes;
+    int logins;
     boolean ticking;
 
     private final TimeMeter clock;
@@ -27,7 +28,7 @@ final class NameQueue {
     private Bucket bucket;
 
     /// A waiting request. Its future makes it unequal to all others.
-    record Waiter(long bytes, BooleanSupplier abandoned, CompletableFuture<Turn> turn) {}
+    record Waiter(long bytes, boolean login, BooleanSupplier abandoned, CompletableFuture<Turn> turn) {}
 
     NameQueue(String name, int perSecond, LongSupplier nanoTime) {
         this.name = name;

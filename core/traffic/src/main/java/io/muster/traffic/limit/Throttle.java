@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /// Enforces the request limits on one member. Thread-safe; no method blocks.
 ///
 /// A request above its limit waits in the order of arrival. It is refused only after its whole wait, even if it had no
-/// chance, so a client that retries at once sends about one request per second for each one that it keeps open.
+/// chance, so a client that retries at once sends at most two requests per second for each one that it keeps open.
 public final class Throttle {
 
     /// Limits nobody.
@@ -27,9 +27,6 @@ public final class Throttle {
 
     // Waiting requests notice a change of their limit within this time.
     private static final long LONGEST_TICK = Duration.ofMillis(50).toNanos();
-
-    // Without it, the requests of a flood would all be refused, and return, at the same moment.
-    private static final long JITTER = Duration.ofMillis(500).toNanos();
 
     private static final CompletableFuture<Void> AT_ONCE = CompletableFuture.completedFuture(null);
 
@@ -48,18 +45,29 @@ public final class Throttle {
     /// What all waiting requests may hold. One name gets half of what the others leave.
     public record Room(int requests, long bytes) {}
 
-    /// How long a request waits, plus up to half a second.
+    /// How long a request waits. Each time is below the usual timeouts of such clients, so that they see the error.
     public enum Wait {
-        /// Less than the usual timeouts of clients, so that they see the error.
-        SHORT(1),
+        /// etcd's v2 clients try another member after a second.
+        V2(500, 800),
+        V3(1000, 1500),
 
-        /// For a request whose refusal would disrupt watches or keepalives. It outlasts the short ones before it.
-        LONG(10);
+        /// A refusal would end all watches of the stream, so it outlasts the calls before it.
+        WATCH(10_000, 10_500),
 
-        private final long nanos;
+        /// etcd's client logs in before it resumes keepalives. Beyond a second's worth, logins wait like [#V3].
+        LOGIN(10_000, 10_500);
 
-        Wait(int seconds) {
-            this.nanos = Duration.ofSeconds(seconds).toNanos();
+        private final long least;
+        private final long most;
+
+        Wait(int leastMillis, int mostMillis) {
+            this.least = Duration.ofMillis(leastMillis).toNanos();
+            this.most = Duration.ofMillis(mostMillis).toNanos();
+        }
+
+        // With equal times, the requests of a flood would all be refused, and return, at the same moment.
+        private long nanos(long random) {
+            return least + Math.floorMod(random, most - least);
         }
     }
 
@@ -91,12 +99,12 @@ public final class Throttle {
     /// @param abandoned whether the client has left, so that the request needs no turn; must not block
     public CompletableFuture<Turn> enter(Sender sender, long size, Wait wait, BooleanSupplier abandoned) {
         long counted = size > Allowance.FREE_BYTES ? size : 0;
-        long deadline = scheduler.nanoTime() + wait.nanos + Math.floorMod(scheduler.random(), JITTER);
-        CompletableFuture<Turn> first = enter(sender.name(), counted, deadline, abandoned);
+        long arrival = scheduler.nanoTime();
+        CompletableFuture<Turn> first = enter(sender.name(), counted, wait, arrival, abandoned);
         return sender.name().equals(sender.certificateName())
                 ? first
                 : first.thenCompose(turn -> turn instanceof Turn.Granted
-                        ? enter(sender.certificateName(), counted, deadline, abandoned)
+                        ? enter(sender.certificateName(), counted, wait, arrival, abandoned)
                         : first);
     }
 
@@ -115,7 +123,7 @@ public final class Throttle {
     }
 
     private synchronized CompletableFuture<Turn> enter(
-            String name, long size, long deadline, BooleanSupplier abandoned) {
+            String name, long size, Wait wait, long arrival, BooleanSupplier abandoned) {
         Integer rate = limits.get().get(name);
         if (rate == null) {
             return Turn.NOW;
@@ -128,14 +136,19 @@ public final class Throttle {
             refused++;
             return CompletableFuture.completedFuture(queue.refusal(AT_ONCE));
         }
-        long patience = Math.max(0, deadline - scheduler.nanoTime());
+        Wait given = wait == Wait.LOGIN && queue.logins >= rate ? Wait.V3 : wait;
+        // The first in the queue always gets its turn, so a client that sends one request at a time sees no error.
+        long timeout = Math.max(
+                queue.waiting.isEmpty() ? queue.nanosToToken() + SHORTEST_TICK : 0,
+                arrival + given.nanos(scheduler.random()) - scheduler.nanoTime());
         if (size > 0 && !fits(size, queue.bytes, bytes, room.bytes())) {
-            return CompletableFuture.completedFuture(refuseLater(queue, patience));
+            return CompletableFuture.completedFuture(refuseLater(queue, timeout));
         }
-        Waiter waiter = new Waiter(size, abandoned, new CompletableFuture<>());
+        Waiter waiter = new Waiter(size, given == Wait.LOGIN, abandoned, new CompletableFuture<>());
         queue.waiting.add(waiter);
+        queue.logins += waiter.login() ? 1 : 0;
         occupy(queue, 1, size);
-        scheduler.after(patience, () -> expire(queue, waiter));
+        scheduler.after(timeout, () -> expire(queue, waiter));
         scheduleTick(queue);
         return waiter.turn();
     }
@@ -223,6 +236,7 @@ public final class Throttle {
 
     private void decide(NameQueue queue, Waiter waiter, Turn turn, List<Runnable> decisions) {
         queue.waiting.remove(waiter);
+        queue.logins -= waiter.login() ? 1 : 0;
         occupy(queue, -1, -waiter.bytes());
         if (turn instanceof Turn.Granted) {
             delayed++;

@@ -78,9 +78,33 @@ class ThrottleTest {
         for (int i = 0; i < 400; i++) {
             flood();
         }
-        CompletableFuture<Turn> watch = throttle.enter(APP, 0, Wait.LONG, () -> false);
+        CompletableFuture<Turn> watch = throttle.enter(APP, 0, Wait.WATCH, () -> false);
         time.pass(1700);
         assertEquals(Turn.GRANTED, watch.getNow(null));
+    }
+
+    @Test
+    void onlyASecondsWorthOfLoginsWaitsLong() {
+        var _ = enter(APP, 400);
+        List<CompletableFuture<Turn>> logins = Stream.generate(() -> throttle.enter(APP, 0, Wait.LOGIN, () -> false))
+                .limit(50)
+                .toList();
+        time.pass(1500);
+        assertEquals(40, done(logins.subList(10, 50)));
+        time.pass(1000);
+        logins.subList(0, 10).forEach(login -> assertEquals(Turn.GRANTED, login.getNow(null)));
+    }
+
+    @Test
+    void firstInTheQueueOutwaitsItsTimeout() {
+        limits.put("app", 1);
+        var _ = enter(APP, 1);
+        CompletableFuture<Turn> first = throttle.enter(APP, 0, Wait.V2, () -> false);
+        CompletableFuture<Turn> second = throttle.enter(APP, 0, Wait.V2, () -> false);
+        time.pass(800);
+        assertInstanceOf(Turn.Refused.class, second.getNow(null));
+        time.pass(201);
+        assertEquals(Turn.GRANTED, first.getNow(null));
     }
 
     @Test
@@ -108,7 +132,7 @@ class ThrottleTest {
     @Test
     void abandonedRequestTakesNoToken() {
         var _ = enter(APP, 10);
-        CompletableFuture<Turn> left = throttle.enter(APP, 0, Wait.SHORT, () -> true);
+        CompletableFuture<Turn> left = throttle.enter(APP, 0, Wait.V3, () -> true);
         CompletableFuture<Turn> next = enter(APP, 1).getFirst();
         time.pass(101);
         assertInstanceOf(Turn.Refused.class, left.getNow(null));
@@ -126,8 +150,8 @@ class ThrottleTest {
     @Test
     void requestWithoutRoomGetsALateError() {
         var _ = enter(APP, 10);
-        assertFalse(throttle.enter(APP, 15_000, Wait.SHORT, () -> false).isDone());
-        Turn large = throttle.enter(APP, 15_000, Wait.SHORT, () -> false).getNow(null);
+        assertFalse(throttle.enter(APP, 15_000, Wait.V3, () -> false).isDone());
+        Turn large = throttle.enter(APP, 15_000, Wait.V3, () -> false).getNow(null);
         CompletableFuture<Void> due =
                 assertInstanceOf(Turn.Refused.class, large).due().toCompletableFuture();
         time.pass(990);
@@ -138,7 +162,7 @@ class ThrottleTest {
     }
 
     private void flood() {
-        var _ = throttle.enter(APP, 0, Wait.SHORT, () -> false).thenAccept(turn -> {
+        var _ = throttle.enter(APP, 0, Wait.V3, () -> false).thenAccept(turn -> {
             granted += turn instanceof Turn.Granted ? 1 : 0;
             refused += turn instanceof Turn.Refused ? 1 : 0;
             flood();
@@ -146,7 +170,7 @@ class ThrottleTest {
     }
 
     private List<CompletableFuture<Turn>> enter(Sender sender, int count) {
-        return Stream.generate(() -> throttle.enter(sender, 100, Wait.SHORT, () -> false))
+        return Stream.generate(() -> throttle.enter(sender, 100, Wait.V3, () -> false))
                 .limit(count)
                 .toList();
     }

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 /// Exchanges a password for a token.
 record PasswordLogin(V3Context context, CredentialGate gate, V3Passwords passwords) {
     // A login counts for its user only once the password is proven, so that strangers cannot use up that limit.
-    // It waits long, because etcd's client logs in again before it resumes watches and keepalives.
     CompletableFuture<Result<String>> token(AuthenticateRequest request, V3Client client) {
         return context.log()
                 .linearize()
@@ -23,7 +22,7 @@ record PasswordLogin(V3Context context, CredentialGate gate, V3Passwords passwor
                                         ? ok.value().name()
                                         : "",
                                 request,
-                                Throttle.Wait.LONG)
+                                Throttle.Wait.LOGIN)
                         .thenCompose(turn -> verified.then(user -> turn instanceof Turn.Refused refused
                                 ? CompletableFuture.completedFuture(
                                         new V3Error(V3Error.Code.RESOURCE_EXHAUSTED, refused.text()).<String>result())
