@@ -138,6 +138,22 @@ class RequestLimitTest {
     }
 
     @Test
+    void limitedCertificateCannotMakeItselfRoot() throws Exception {
+        try (var cluster = new SecureMembers(root, 1);
+                HttpClient app = http(tls(cluster, "app"))) {
+            String url = cluster.members.getFirst().url();
+            Eventually.await("a limit", () -> cluster.run("limit set app 100").exitCode() == 0);
+            cluster.ok("reserved open");
+            for (var enable : List.of(
+                    request("PUT", url + "/v2/auth/enable", ""), request("POST", url + "/v3/auth/enable", "{}"))) {
+                HttpResponse<String> response = send(app, enable).join();
+                assertEquals(403, response.statusCode());
+                assertTrue(response.body().contains("with a request limit cannot enable"), response.body());
+            }
+        }
+    }
+
+    @Test
     void largeRequestsGetALateErrorAndLeaveTheirMemory() throws Exception {
         try (var cluster = new SecureMembers(root, 1, "--max-request-bytes=500000", "--max-body-bytes=2000000")) {
             String url = cluster.members.getFirst().url();

@@ -23,6 +23,7 @@ import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.Role;
 import io.muster.member.MemberView;
 import io.muster.traffic.Sender;
+import io.muster.traffic.limit.LimitProtocol;
 import io.muster.traffic.limit.Throttle;
 import io.muster.traffic.limit.Turn;
 import java.nio.ByteBuffer;
@@ -129,6 +130,15 @@ final class PortThrottle {
 
     private static void proceed(Turn turn, Exchange exchange, RouteHandler route) {
         switch (turn) {
+            case Turn.Granted _
+            when enablesAuth(exchange) ->
+                respond(
+                        403,
+                        new JsonWriter()
+                                .open()
+                                .member("message", LimitProtocol.NO_SELF_PROMOTION)
+                                .close(),
+                        exchange);
             case Turn.Granted _ -> route.serve(exchange);
             case Turn.Refused refused -> {
                 exchange.dropBody();
@@ -149,16 +159,24 @@ final class PortThrottle {
         }
         // Clients of the other APIs show only the message.
         boolean forKeys = exchange.route().audience() == Audience.KEY_USERS;
-        byte[] json = new JsonWriter()
+        JsonWriter json = new JsonWriter()
                 .open()
                 .member("errorCode", ErrorCode.RAFT_INTERNAL.number())
                 .member("message", forKeys ? Turn.TOO_MANY : refused.text())
                 .member("cause", refused.reason())
                 .member("index", 0)
-                .close()
-                .toByteArray();
-        response.setStatus(429);
-        response.getHeaders().put(HttpHeader.CONTENT_TYPE, Routes.JSON);
-        response.write(true, ByteBuffer.wrap(json), exchange.callback());
+                .close();
+        respond(429, json, exchange);
+    }
+
+    private static boolean enablesAuth(Exchange exchange) {
+        return exchange.request().getMethod().equals("PUT")
+                && exchange.route().path().equals("/v2/auth/enable");
+    }
+
+    private static void respond(int status, JsonWriter json, Exchange exchange) {
+        exchange.response().setStatus(status);
+        exchange.response().getHeaders().put(HttpHeader.CONTENT_TYPE, Routes.JSON);
+        exchange.response().write(true, ByteBuffer.wrap(json.toByteArray()), exchange.callback());
     }
 }

@@ -14,6 +14,7 @@ import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.common.cluster.Feature;
+import io.muster.grpc.v3.AuthEnableRequest;
 import io.muster.grpc.v3.AuthenticateRequest;
 import io.muster.grpc.v3.HealthCheckRequest;
 import io.muster.grpc.v3.LeaseKeepAliveRequest;
@@ -23,6 +24,7 @@ import io.muster.mvcc.Inspector;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.traffic.limit.LimitProtocol;
 import io.muster.traffic.limit.Throttle;
 import io.muster.traffic.limit.Turn;
 import java.util.List;
@@ -37,6 +39,9 @@ final class CallAdmission implements V3Dispatcher {
 
     private static final V3Error DISABLED = new V3Error(
             V3Error.Code.UNIMPLEMENTED, "the v3 API is turned off on this member; start it with --enable-v3=true");
+
+    private static final V3Error LIMITED = new V3Error(
+            V3Error.Code.PERMISSION_DENIED, V3Error.PERMISSION_DENIED.text() + ": " + LimitProtocol.NO_SELF_PROMOTION);
 
     private static final String STATUS = "etcdserverpb.Maintenance/Status";
 
@@ -133,9 +138,12 @@ final class CallAdmission implements V3Dispatcher {
             return admission;
         }
         return admission.thenCompose(admitted -> client.turn("", request, Throttle.Wait.V3)
-                .thenApply(turn -> turn instanceof Turn.Refused refused && admitted instanceof Result.Ok
-                        ? new V3Error(V3Error.Code.RESOURCE_EXHAUSTED, refused.text()).<V3Call>result()
-                        : admitted));
+                .thenApply(turn -> admitted.flatMap(_ -> {
+                    if (turn instanceof Turn.Refused refused) {
+                        return new V3Error(V3Error.Code.RESOURCE_EXHAUSTED, refused.text()).result();
+                    }
+                    return request instanceof AuthEnableRequest && client.isLimited() ? LIMITED.result() : admitted;
+                })));
     }
 
     // A refusal ends the stream with all its watches. etcd's clients resume a stream only after UNAVAILABLE.

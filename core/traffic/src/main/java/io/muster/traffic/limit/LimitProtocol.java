@@ -19,6 +19,10 @@ public final class LimitProtocol {
 
     public static final String RATE_RULE = "give a whole number of requests per second, from 1 to 1000000";
 
+    /// The error for a limited client that enables authentication, where it could be root.
+    public static final String NO_SELF_PROMOTION =
+            "a client with a request limit cannot enable authentication; use another certificate";
+
     private static final int MAX_RATE = 1_000_000;
 
     private LimitProtocol() {}

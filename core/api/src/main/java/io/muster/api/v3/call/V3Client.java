@@ -37,6 +37,11 @@ public interface V3Client {
     /// Called once the call is admitted, with its user; that is empty while authentication is disabled.
     default void identified(String user) {}
 
+    /// Whether a request limit applies to the client, with the user that is known so far.
+    default boolean isLimited() {
+        return false;
+    }
+
     /// Counts a request against the client's request limits. Completes on any thread.
     ///
     /// @param user the proven user; empty for the one that is known so far

@@ -109,6 +109,11 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     }
 
     @Override
+    public boolean isLimited() {
+        return throttle.appliesTo(sender());
+    }
+
+    @Override
     public CompletableFuture<Turn> turn(String user, Message request, Throttle.Wait wait) {
         if (throttle.isIdle()) {
             return Turn.NOW;
