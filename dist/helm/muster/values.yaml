@@ -80,6 +80,14 @@ backup:
   # A new cluster waits beside an existing backup. To start empty instead, list the timelines that its pods name.
   startEmpty: []
 
+audit:
+  # Each pod logs changes and denied requests to /var/lib/etcd/audit.log, on its volume.
+  enabled: false
+  # Also log permitted reads.
+  reads: false
+  # The size of the log together with its rotated files. Leave room for it in persistence.size.
+  maxMiB: 512
+
 monitoring:
   # For the Prometheus Operator. The alerts need the ServiceMonitor.
   serviceMonitor: false

@@ -118,6 +118,16 @@ spec:
             {{- with .Values.backup.startEmpty }}
             - {name: ETCD_BACKUP_START_EMPTY, value: {{ join "," . | quote }}}
             {{- end }}
+            {{- /* With --reuse-values, an earlier release has no audit. */}}
+            {{- $audit := .Values.audit | default dict }}
+            {{- if $audit.enabled }}
+            - {name: ETCD_AUDIT_LOG, value: /var/lib/etcd/audit.log}
+            - {name: ETCD_AUDIT_LOG_MAX_BYTES, value: {{ mul ($audit.maxMiB | default 512) 1048576 | quote }}}
+            {{- end }}
+            {{- if $audit.reads }}
+            {{- if not $audit.enabled }}{{ fail "audit.reads needs audit.enabled=true; set that too" }}{{ end }}
+            - {name: ETCD_AUDIT_LOG_READS, value: "true"}
+            {{- end }}
             {{- range .Values.extraEnv }}
             - {{ toJson . }}
             {{- end }}

@@ -1,6 +1,7 @@
 package io.muster.etcdctl;
 
 import io.muster.common.flags.Flag;
+import io.muster.etcdctl.audit.AuditVerb;
 import java.util.List;
 
 /// The help texts: for the program, for a group of commands, and for one command.
@@ -16,6 +17,7 @@ final class Help {
                 + "   clients           list the clients of all members, the busiest first\n"
                 + "   limit             set, remove and list request limits of users and certificates\n"
                 + "   reserved          close fleet's and locksmith's v2 keys to application certificates\n"
+                + "   audit             " + AuditVerb.SUMMARY + "\n"
                 + "   help              show this help, or the help for a command\n\n"
                 + "Options:\n" + Flag.table(GlobalOptions.FLAGS)
                 + "\nEnvironment: ETCDCTL_ENDPOINTS, ETCDCTL_ENDPOINT, ETCDCTL_PEERS, ETCDCTL_DISCOVERY_SRV,\n"

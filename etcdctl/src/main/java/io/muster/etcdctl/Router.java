@@ -65,7 +65,7 @@ final class Router {
         }
         return switch (words.getFirst()) {
             case "help", "h" -> help(words.subList(1, words.size()));
-            case "cert", "clients", "limit", "reserved", "secret" ->
+            case "audit", "cert", "clients", "limit", "reserved", "secret" ->
                 SecretVerbs.target(args.subList(0, args.size() - words.size()), words, env, terminal);
             default -> verb(line, words, VerbTable.ALL, "");
         };

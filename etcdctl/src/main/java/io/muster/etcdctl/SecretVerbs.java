@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The group `secret`. It and `cert` are v3 commands that work with any value of `ETCDCTL_API`.
+/// The group `secret`. It, `cert` and `audit` are v3 commands that work with any value of `ETCDCTL_API`.
 final class SecretVerbs {
-    static final Set<String> GROUPS = Set.of("cert", "clients", "limit", "reserved", "secret");
+    static final Set<String> GROUPS = Set.of("audit", "cert", "clients", "limit", "reserved", "secret");
 
     private SecretVerbs() {}
 

@@ -2,6 +2,7 @@ package io.muster.etcdctl;
 
 import io.muster.client.ExitCode;
 import io.muster.common.flags.Flag;
+import io.muster.etcdctl.audit.AuditVerb;
 import io.muster.etcdctl.cert.CertVerbs;
 import io.muster.etcdctl.limit.LimitVerbs;
 import io.muster.etcdctl.v3.SecretOption;
@@ -35,6 +36,7 @@ final class V3Verbs {
         commands.add(ClientsCommand.command());
         commands.add(LimitVerbs.group());
         commands.add(ReservedVerbs.group());
+        commands.add(AuditVerb.command());
         commands.add(doctor(terminal));
         commands.add(ofBothApis(RecoveryVerbs.CONFIRM_NEW, run -> new ConfirmNewCommand(
                         run.options().cluster(run.options().endpoints()), terminal)

@@ -27,6 +27,7 @@ public final class V3Program {
 
     // These must not make an abbreviation of etcdctl 3 ambiguous.
     private static final Set<String> EXTENSIONS = Set.of(
+            "audit",
             "cert",
             "clients",
             "limit",
@@ -139,7 +140,7 @@ public final class V3Program {
                     "unknown command \"" + found.unknown() + "\" for \"" + path + "\"\n" + advice(path));
         }
         if (line.isSet(HELP) || !(found.command() instanceof V3Command.Leaf leaf)) {
-            host.out().print(V3Help.of(name, found.path(), found.command(), globals));
+            host.out().print(V3Help.of(name, found.path(), found.command(), globalsOf(found.command())));
             return ExitCode.OK;
         }
         try (Invocation run = new Invocation(line, found.rest(), format(line, leaf), host)) {
@@ -153,7 +154,7 @@ public final class V3Program {
 
     private Arguments read(Found found) throws CommandFailure {
         try {
-            return parse(flags(found.command()), found.rest()).after(variables());
+            return parse(flags(found.command()), found.rest()).after(variables(globalsOf(found.command())));
         } catch (BadFlag e) {
             throw Invocation.failure(
                     ExitCode.BAD_ARGUMENTS, describe(e) + "\n" + advice((name + " " + found.path()).strip()));
@@ -254,14 +255,25 @@ public final class V3Program {
 
     private List<Flag> flags(V3Command command) {
         List<Flag> flags = new ArrayList<>(command.allFlags());
-        flags.addAll(globals);
+        flags.addAll(globalsOf(command));
         flags.add(HELP);
         return flags;
     }
 
-    private Arguments variables() throws BadFlag {
-        List<String> words = new ArrayList<>();
+    // A command may give a name another meaning, as `audit --key` does. `ETCDCTL_KEY` must not set that.
+    private List<Flag> globalsOf(V3Command command) {
+        List<Flag> kept = new ArrayList<>();
         for (Flag flag : globals) {
+            if (!(command instanceof V3Command.Leaf leaf) || named(leaf.flags(), flag.name()) == null) {
+                kept.add(flag);
+            }
+        }
+        return kept;
+    }
+
+    private Arguments variables(List<Flag> wanted) throws BadFlag {
+        List<String> words = new ArrayList<>();
+        for (Flag flag : wanted) {
             String value = host.variable(variable(flag));
             if (!value.isEmpty()) {
                 words.add("--" + flag.name() + "=" + value);

@@ -20,6 +20,7 @@ import io.muster.member.replica.MemberSettings;
 import io.muster.member.replica.WrittenState;
 import io.muster.storage.DamagedData;
 import io.muster.storage.UnusableDataDir;
+import io.muster.traffic.audit.Audit;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -83,7 +84,7 @@ record MemberLaunch(
         MemberLaunch next =
                 new MemberLaunch(config, membership, tls, metrics, mode, null, false, false, machine, limit);
         metrics.waitFor("the member waits for its repair");
-        try (RepairWait wait = Member.awaitRepair(next.settings(() -> V3Roots.UNKNOWN), machine, need)) {
+        try (RepairWait wait = Member.awaitRepair(next.settings(() -> V3Roots.UNKNOWN, Audit.OFF), machine, need)) {
             awaitGrant(wait, limit);
         } catch (UnusableDataDir | ListenFailure e) {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
@@ -115,7 +116,7 @@ record MemberLaunch(
     /// The member's settings.
     ///
     /// @param v3Roots v3's root users, for the peer port
-    MemberSettings settings(Supplier<Access> v3Roots) {
+    MemberSettings settings(Supplier<Access> v3Roots, Audit audit) {
         List<PeerPort.Listen> listen = config.addresses().listenPeers().stream()
                 .map(url -> new PeerPort.Listen(url.socketAddress(), url.secure() ? tls.peers() : null))
                 .toList();
@@ -124,7 +125,7 @@ record MemberLaunch(
                 listen,
                 tls.toPeers(),
                 mode.get().v2() != Emulation.V2Api.CLOSED
-                        ? cluster -> new MachinePeerApi(cluster, changes, v3Roots)
+                        ? cluster -> new MachinePeerApi(cluster, changes, v3Roots, audit)
                         : null,
                 config.clients().limits().patience(),
                 mode::forPeers);

@@ -76,6 +76,7 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         StartLog.greet(config, log);
         // Fails before a migration or a join has changed anything.
         var _ = BackupConfig.load(config);
+        MemberAudit.check(config);
         PodSecret.await(config);
         // Before anything reads the old member's files, which may be damaged.
         if (RemovalMark.isSet(config.dataDir()) && StartSequence.discardsRemovedData(StartSettings.of(config))) {

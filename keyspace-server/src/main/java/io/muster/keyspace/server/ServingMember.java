@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 /// One run of a member with its ports, started in order and closed in reverse. A repair ends it and begins another.
 ///
 /// @param services empty for a removed member, which only waits for the Raft group to drop it
-record ServingMember(Member member, Optional<Services> services) implements AutoCloseable {
+record ServingMember(Member member, Optional<Services> services, MemberAudit audit) implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KeyspaceServer.class);
 
     /// What a member runs for its clients.
@@ -81,6 +81,18 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
     /// @param sockets closed together with the member
     /// @throws DamagedData when the member needs a repair first
     static ServingMember start(MemberLaunch launch, ClientSockets sockets) throws StartFailure {
+        MemberAudit audit =
+                MemberAudit.start(launch.config(), launch.membership().self().id());
+        try {
+            return start(launch, sockets, audit);
+        } catch (StartFailure | RuntimeException e) {
+            audit.close();
+            throw e;
+        }
+    }
+
+    private static ServingMember start(MemberLaunch launch, ClientSockets sockets, MemberAudit audit)
+            throws StartFailure {
         ServerConfig config = launch.config();
         Membership membership = launch.membership();
         ServerTlsSetup tls = launch.tls();
@@ -91,7 +103,9 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         // The peer port opens before the member exists.
         var v3Roots = new CompletableFuture<Supplier<Access>>();
         Member member = Member.startRepairable(
-                launch.settings(() -> v3Roots.getNow(() -> V3Roots.UNKNOWN).get()), launch.machine(), meters);
+                launch.settings(() -> v3Roots.getNow(() -> V3Roots.UNKNOWN).get(), audit.audit()),
+                launch.machine(),
+                meters);
         v3Roots.complete(new V3Roots(member));
         if (launch.forced()) {
             try {
@@ -105,7 +119,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             sockets.close();
             launch.metrics().waitFor(OwnRemoval.SENTENCE);
             LOG.warn("this member was removed, so it serves no clients; it stops once its peers no longer need it");
-            return new ServingMember(member, Optional.empty());
+            return new ServingMember(member, Optional.empty(), audit);
         }
         launch.mode().follow(member, meters);
         InitialReservation.begin(config, member);
@@ -118,7 +132,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             member.repeat(() -> warnIfNeverReached(member), Duration.ofSeconds(15));
         }
         V3Policy policy = V3Guard.policy(config, origin, member, launch.mode());
-        V3Runtime v3 = new V3Runtime(member, config.v3(), policy, member.scheduler(), meters);
+        V3Runtime v3 = new V3Runtime(member, config.v3(), policy, member.scheduler(), audit.audit(), meters);
         Optional<AddressPublisher> publisher = AddressPublisher.of(config, member, tls.toPeers());
         Optional<BackupService.Running> backup = wantedBackup.map(
                 given -> given.service().start(member, origin, given.settings(), OffsetClock.ofProcess(), meters));
@@ -130,6 +144,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         if (config.tls().secret().isPresent()) {
             conditions.include(new OpenMachineKeys(member, policy.servesV2()));
         }
+        audit.reportTo(conditions, meters);
         backup.ifPresent(job -> conditions.include(job::warnings));
         conditions.include(() -> tls.conditions(config.tls()));
         new ConditionMeters(conditions).bindTo(meters);
@@ -157,7 +172,12 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                     config.tls().secret().map(SecretConfig::settings),
                     () -> secret.ifPresent(SecretUpkeep::apply),
                     launch.mode(),
-                    new V3Port.Source(config.v3(), v3::dispatcher, () -> expectsV3(member, launch.mode()), v3.memory()),
+                    new V3Port.Source(
+                            config.v3(),
+                            v3::dispatcher,
+                            () -> expectsV3(member, launch.mode()),
+                            v3.memory(),
+                            audit.audit()),
                     () -> config.v3().enabled() && policy.refusal().get().isEmpty(),
                     OffsetClock.ofProcess(),
                     meters);
@@ -197,7 +217,8 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                         config.tls().secret().map(given -> new RotationCatchUp(config, given, member)),
                         backup,
                         scaleDown.join(),
-                        SecretWriter.begin(config, member))));
+                        SecretWriter.begin(config, member))),
+                audit);
     }
 
     /// Completes if a restored cluster succeeds this one. The member must then stop for good.
@@ -211,6 +232,8 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
     public void close() {
         services.ifPresent(Services::close);
         member.close();
+        // Last, because closing the member ends the writes that still wait.
+        audit.close();
     }
 
     // Asked again at each health check, because both may arrive from the cluster.

@@ -108,6 +108,17 @@ class HelmChartTest {
     }
 
     @Test
+    void theAuditLogIsOnTheVolume() throws Exception {
+        var audit = config(render("audit.enabled=true,audit.reads=true,audit.maxMiB=4096"))
+                .audit()
+                .orElseThrow();
+
+        assertEquals(Path.of("/var/lib/etcd/audit.log"), audit.file());
+        assertEquals(4L << 30, audit.maxBytes());
+        assertTrue(audit.reads());
+    }
+
+    @Test
     void extraHostsEnterTheCertificates() throws Exception {
         List<String> hosts = List.of("a_b.example.com", "*.example.com", "10.0.0.255", "fd00::1", "1:2:3:4:5:6:7:8");
         ServerConfig config = config(render("tls.extraHosts={" + String.join(",", hosts) + "}"));

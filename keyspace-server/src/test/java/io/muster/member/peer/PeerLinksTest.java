@@ -16,6 +16,7 @@ import io.muster.keyspace.server.v04.MachineChanges;
 import io.muster.keyspace.server.v04.MachinePeerApi;
 import io.muster.member.TestCluster;
 import io.muster.testing.Ports;
+import io.muster.traffic.audit.Audit;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -300,7 +301,7 @@ class PeerLinksTest {
                 new PeerPort(
                         List.of(new PeerPort.Listen(address(member), null)),
                         null,
-                        cluster -> new MachinePeerApi(cluster, MachineChanges.ALL, () -> Access.NONE),
+                        cluster -> new MachinePeerApi(cluster, MachineChanges.ALL, () -> Access.NONE, Audit.OFF),
                         ClientLimits.DEFAULT.patience()),
                 roll,
                 Duration.ofSeconds(1));

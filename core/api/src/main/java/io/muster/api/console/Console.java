@@ -1,6 +1,7 @@
 package io.muster.api.console;
 
 import com.samskivert.mustache.Template;
+import io.muster.api.clients.RequestTrail;
 import io.muster.http.page.AcceptHeader;
 import io.muster.http.page.Assets;
 import io.muster.http.page.LivePages;
@@ -17,6 +18,7 @@ import io.muster.http.server.RequestTarget;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.KeySubscription;
 import io.muster.member.MemberStores;
+import io.muster.traffic.audit.AuditEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -76,6 +78,7 @@ public final class Console implements AutoCloseable {
             }
             return;
         }
+        RequestTrail.of(request).user(doorkeeper.visitor(request).name());
         if (path.startsWith(DASHBOARD)) {
             moveOn("/", response, callback);
         } else if (request.getMethod().equals("GET")) {
@@ -120,8 +123,10 @@ public final class Console implements AutoCloseable {
     private void take(String path, PageFields form, Request request, Response response, Callback callback) {
         if (path.equals(LOG_IN)) {
             String name = form.asWritten("name");
+            RequestTrail.of(request).detail(AuditEvent.CLAIMED_USER, name);
             doorkeeper.logIn(name, form.asWritten("password"), request, response, callback, isRight -> {
                 if (isRight) {
+                    RequestTrail.of(request).user(name);
                     String back = form.get("back");
                     moveOn(isKey(back) ? back : "/", response, callback);
                 } else {
@@ -137,7 +142,7 @@ public final class Console implements AutoCloseable {
         Key key = key(path);
         Visitor visitor = doorkeeper.visitor(request);
         PageSender.later(request, response, callback, () -> {
-            switch (writes.carryOut(key, form, visitor)) {
+            switch (writes.carryOut(key, form, visitor, RequestTrail.of(request))) {
                 // Reloading the page must not write again.
                 case FormAnswer.Done done -> moveOn(done.next(), response, callback);
                 case FormAnswer.Refused refused ->

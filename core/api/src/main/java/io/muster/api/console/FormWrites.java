@@ -1,5 +1,6 @@
 package io.muster.api.console;
 
+import io.muster.api.clients.RequestTrail;
 import io.muster.http.server.Limit;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Condition;
@@ -9,6 +10,7 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.reserved.ReservedAccess;
+import io.muster.traffic.audit.KeyUse;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +25,7 @@ record FormWrites(Keyspace keyspace, Limit pending) {
     /// Waits for the members.
     ///
     /// @param page the key on whose page the form is
-    FormAnswer carryOut(Key page, PageFields form, Visitor visitor) {
+    FormAnswer carryOut(Key page, PageFields form, Visitor visitor, RequestTrail trail) {
         Key key = page;
         String action = form.get("action");
         if (action.equals("create")) {
@@ -32,6 +34,7 @@ record FormWrites(Keyspace keyspace, Limit pending) {
             }
             key = page.child(form.asWritten("name"));
         }
+        trail.concerns(action.equals("delete") || action.equals("remove") ? KeyUse.DELETE : KeyUse.PUT, key, false);
         Optional<String> excess = KeyLink.excess(key);
         if (excess.isPresent()) {
             return refused(400, excess.get());
@@ -59,7 +62,7 @@ record FormWrites(Keyspace keyspace, Limit pending) {
             return refused(503, "This member has too many pending writes. Try again.");
         }
         try {
-            return switch (keyspace.submit(command).join()) {
+            return switch (trail.submit(keyspace, command).join()) {
                 case Event _ -> new FormAnswer.Done(KeyLink.address(isRemoval(command) ? key.parent() : key));
                 case Failure failure -> refused(failure, key, isRemoval(command));
             };

@@ -2,6 +2,7 @@ package io.muster.api.keys;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.api.Dialect;
+import io.muster.api.clients.RequestTrail;
 import io.muster.consensus.RaftStatus;
 import io.muster.http.server.ClientConnector;
 import io.muster.http.server.Exchange;
@@ -11,6 +12,7 @@ import io.muster.http.server.PortUsage;
 import io.muster.http.server.Rejection;
 import io.muster.http.server.RequestTarget;
 import io.muster.http.server.Routes;
+import io.muster.keyspace.Command;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
@@ -20,6 +22,7 @@ import io.muster.keyspace.Node;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.Watch;
+import io.muster.traffic.audit.KeyUse;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -130,6 +133,8 @@ public final class KeysHandler implements AutoCloseable {
         Form form = Form.of(body, RequestTarget.of(request).query(), dialect);
         String method = request.getMethod();
         KeyRequest asked = KeyRequestReader.read(dialect, method, key, form);
+        RequestTrail trail = RequestTrail.of(request);
+        describe(asked, key, trail);
         if (!(asked instanceof KeyRequest.Refused) && !gate.admits(asked)) {
             answers.outcome(UNAUTHORIZED, response, callback);
             return;
@@ -154,7 +159,7 @@ public final class KeysHandler implements AutoCloseable {
                     return;
                 }
                 ResponseWriter.Answer answer = write.quiet() ? answers::quietOutcome : answers::outcome;
-                CompletableFuture<Outcome> outcome = keyspace.submit(write.command());
+                CompletableFuture<Outcome> outcome = trail.submit(keyspace, write.command());
                 var _ = outcome.whenComplete((_, _) -> usage.pendingWrites.leave());
                 answerWith(outcome, answer, received, request, response, callback);
             }
@@ -162,6 +167,21 @@ public final class KeysHandler implements AutoCloseable {
                 var received = meters.received(method, asked);
                 answerWatch(follow.follow(), received, request, response, callback);
             }
+        }
+    }
+
+    private static void describe(KeyRequest asked, Key key, RequestTrail trail) {
+        switch (asked) {
+            case KeyRequest.Fetch fetch ->
+                trail.concerns(KeyUse.READ, key, fetch.read().recursive());
+            case KeyRequest.Follow follow -> {
+                trail.concerns(KeyUse.READ, key, follow.follow().recursive());
+                trail.detail("wait", "true");
+            }
+            case KeyRequest.Write write
+            when write.command() instanceof Command.Delete delete ->
+                trail.concerns(KeyUse.DELETE, key, delete.recursive());
+            case KeyRequest.Write _, KeyRequest.Refused _ -> {}
         }
     }
 
@@ -237,6 +257,7 @@ public final class KeysHandler implements AutoCloseable {
                 held.answer(answered.event());
             }
             case Watch.Begun begun -> {
+                RequestTrail.of(request).watching(begun.startIndex());
                 answers.watchHead(response, begun.startIndex());
                 held.begin(begun);
             }

@@ -65,6 +65,7 @@ public final class ClientApi implements AutoCloseable {
     private final V2Switch v2;
     private final Supplier<Emulation> emulation;
     private final PortThrottle limits;
+    private final HttpAudit audit;
     private final V3Port v3;
     private final BooleanSupplier servesV3;
     private final ClientSurvey clients;
@@ -101,6 +102,7 @@ public final class ClientApi implements AutoCloseable {
         this.passwords = new Passwords(clock, passwordCost);
         this.v3Roots = new V3Roots(member);
         this.authenticator = new Authenticator(member::access, v3Roots, member::reserved, passwords);
+        this.audit = new HttpAudit(v3.audit(), member::survey);
         this.limits = new PortThrottle(member, v3Roots, syntax, this::pageUser, usage, meters);
         this.v3 = new V3Port(v3, usage, limits.throttle, meters);
         QuorumProbe quorum = new QuorumProbe(member, this.v3::loaded);
@@ -226,7 +228,8 @@ public final class ClientApi implements AutoCloseable {
                 v2,
                 () -> v3.settings().enabled() && member.v3InUse().isDone(),
                 limits,
-                v3.clients())));
+                v3.clients(),
+                audit)));
         HttpServerSetup.listen(config, sockets, usage, v3);
         // first, because it has most requests
         new KeysRoute(keys, authenticator).addTo(routes, settings.maxRequestBytes());

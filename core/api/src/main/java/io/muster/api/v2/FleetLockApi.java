@@ -1,6 +1,7 @@
 package io.muster.api.v2;
 
 import io.javalin.http.Context;
+import io.muster.api.clients.RequestTrail;
 import io.muster.common.admission.Audience;
 import io.muster.common.admission.Body;
 import io.muster.common.admission.Route;
@@ -17,6 +18,7 @@ import io.muster.keyspace.reboot.RebootLock;
 import io.muster.keyspace.reserved.ReservedAccess;
 import io.muster.keyspace.store.Survey;
 import io.muster.member.MemberStores;
+import io.muster.traffic.audit.KeyUse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -99,7 +101,10 @@ final class FleetLockApi {
             return;
         }
         Keyspace keyspace = member.keyspace();
-        RebootLock lock = new RebootLock(keyspace::submit, keyspace::get, client.group());
+        RequestTrail trail = RequestTrail.of(Exchange.of(context).request());
+        RebootLock lock = new RebootLock(command -> trail.submit(keyspace, command), keyspace::get, client.group());
+        trail.concerns(KeyUse.PUT, lock.key(), false);
+        trail.detail("holder", client.id());
         if (authenticator.mayWrite(context, lock.key().path())) {
             Optional<Key> closed =
                     authenticator.reserved().of(Exchange.of(context)).get().barsWrite(lock.key(), false);

@@ -28,6 +28,7 @@ final class RequestDispatcher extends EntryHandler {
     private final BooleanSupplier hasV3Data;
     private final PortThrottle limits;
     private final ClientTracker clients;
+    private final HttpAudit audit;
 
     RequestDispatcher(
             Routes routes,
@@ -36,12 +37,14 @@ final class RequestDispatcher extends EntryHandler {
             V2Switch v2,
             BooleanSupplier hasV3Data,
             PortThrottle limits,
-            ClientTracker clients) {
+            ClientTracker clients,
+            HttpAudit audit) {
         super(routes, usage, settings.hosts(), settings.corsOrigins());
         this.v2 = v2;
         this.hasV3Data = hasV3Data;
         this.limits = limits;
         this.clients = clients;
+        this.audit = audit;
     }
 
     @Override
@@ -52,6 +55,9 @@ final class RequestDispatcher extends EntryHandler {
             response.getHeaders().put(HttpHeader.CONNECTION, "close");
             // Clients retry a 503.
             int status = e instanceof RevocationsUnknown ? 503 : 403;
+            if (status == 403) {
+                audit.deny(request, path.decoded(), "the forwarded certificate is not valid");
+            }
             PlainText.send(status, e.getMessage() + "\n", response, callback);
             return null;
         }
@@ -78,6 +84,7 @@ final class RequestDispatcher extends EntryHandler {
 
     @Override
     protected void routed(Exchange exchange) {
+        audit.begin(exchange);
         // The v3 port counts the calls of these routes, because only it knows their users.
         if (exchange.route().audience() != Audience.V3_USERS) {
             clients.routed(exchange, Caller::userOf);

@@ -8,6 +8,7 @@ import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.member.MemberView;
 import io.muster.member.v3.V3Settings;
+import io.muster.traffic.audit.Audit;
 import org.jspecify.annotations.Nullable;
 
 /// A member's v3 services with their threads. They start with the first v3 call, or once the member has v3 data, whose
@@ -17,6 +18,7 @@ public final class V3Runtime implements AutoCloseable {
     private final V3Settings settings;
     private final V3Policy policy;
     private final Scheduler scheduler;
+    private final Audit audit;
     private final MeterRegistry meters;
     private final MemoryPool memory = MemoryPool.ofProcess();
 
@@ -25,11 +27,17 @@ public final class V3Runtime implements AutoCloseable {
     private boolean closed;
 
     public V3Runtime(MemberView member, V3Settings settings, MeterRegistry meters) {
-        this(member, settings, V3Policy.DEFAULT, Scheduler.SYSTEM, meters);
+        this(member, settings, V3Policy.DEFAULT, Scheduler.SYSTEM, Audit.OFF, meters);
     }
 
     public V3Runtime(
-            MemberView member, V3Settings settings, V3Policy policy, Scheduler scheduler, MeterRegistry meters) {
+            MemberView member,
+            V3Settings settings,
+            V3Policy policy,
+            Scheduler scheduler,
+            Audit audit,
+            MeterRegistry meters) {
+        this.audit = audit;
         this.scheduler = scheduler;
         this.policy = policy;
         this.member = member;
@@ -49,7 +57,7 @@ public final class V3Runtime implements AutoCloseable {
     /// The first call loads many classes, so it must not be made on a thread that serves other clients.
     public synchronized V3Dispatcher dispatcher() {
         if (running == null) {
-            running = new RunningServices(member, settings, policy, scheduler, memory, meters);
+            running = new RunningServices(member, settings, policy, scheduler, memory, audit, meters);
             if (closed) {
                 running.close();
             }

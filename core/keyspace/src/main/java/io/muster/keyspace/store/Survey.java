@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// The keyspace for people who look around in it, as it was at one moment. Every answer has a limit, and takes
@@ -80,6 +81,16 @@ public final class Survey {
         return Lookup.find(root, key) instanceof Lookup.Found found
                 ? Optional.of(row(key, found.node()))
                 : Optional.empty();
+    }
+
+    /// Counts the keys and directories below a directory, and 1 for a file. Unlike the rest, the count takes time
+    /// in proportion to its result. It holds only that part of the tree.
+    public LongSupplier counter(Key key) {
+        return switch (Lookup.find(root, key)) {
+            case Lookup.Found(Tree.Directory directory) -> directory::size;
+            case Lookup.Found(Tree.File _) -> () -> 1;
+            case Lookup.Missing _, Lookup.Blocked _ -> () -> 0;
+        };
     }
 
     /// The first keys of a directory whose names come after another one.

@@ -11,6 +11,7 @@ import io.muster.member.replica.RaftSettings;
 import io.muster.member.v3.V3Settings;
 import io.muster.storage.DataSettings;
 import io.muster.storage.Retention;
+import io.muster.traffic.audit.AuditSettings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -66,6 +67,7 @@ final class ConfigReader {
         Optional<JoinSettings> join = JoinSettings.read(values, tls, faults::add);
 
         Optional<BackupConfig> backup = BackupConfig.read(values, minFreeBytes, faults::add);
+        Optional<AuditSettings> audit = new AuditOptions(values, faults::add).read(location, minFreeBytes, mode());
         refuseIfFaulty();
         return new ServerConfig(
                 name,
@@ -89,6 +91,7 @@ final class ConfigReader {
                 mode(),
                 proxy,
                 backup,
+                audit,
                 new LogFlags(values).read());
     }
 

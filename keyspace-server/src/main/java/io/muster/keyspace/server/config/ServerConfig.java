@@ -10,6 +10,7 @@ import io.muster.keyspace.server.proxy.ProxySettings;
 import io.muster.member.replica.RaftSettings;
 import io.muster.member.v3.V3Settings;
 import io.muster.storage.DataSettings;
+import io.muster.traffic.audit.AuditSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ public record ServerConfig(
         ServerMode mode,
         ProxySettings proxy,
         Optional<BackupConfig> backup,
+        Optional<AuditSettings> audit,
         LogSettings logging) {
     /// The value of `--compat`, or its default. A member may follow its cluster's mode instead.
     public Dialect dialect() {

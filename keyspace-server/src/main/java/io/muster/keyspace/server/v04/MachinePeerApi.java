@@ -2,6 +2,7 @@ package io.muster.keyspace.server.v04;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.muster.api.v2.Authenticator;
+import io.muster.api.v2.HttpAudit;
 import io.muster.common.admission.Audience;
 import io.muster.common.admission.Body;
 import io.muster.common.admission.Route;
@@ -11,6 +12,7 @@ import io.muster.http.server.Routes;
 import io.muster.keyspace.access.Access;
 import io.muster.member.peer.ClusterView;
 import io.muster.member.peer.PeerApi;
+import io.muster.traffic.audit.Audit;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -30,9 +32,11 @@ public final class MachinePeerApi implements PeerApi {
     private final MachineChanges changes;
     private final MachineRequestCheck check;
     private final Authenticator authenticator;
+    private final HttpAudit audit;
 
     /// @param v3Roots the administrators while v2 auth is disabled
-    public MachinePeerApi(ClusterView cluster, MachineChanges changes, Supplier<Access> v3Roots) {
+    public MachinePeerApi(ClusterView cluster, MachineChanges changes, Supplier<Access> v3Roots, Audit audit) {
+        this.audit = HttpAudit.withoutKeys(audit);
         this.cluster = cluster;
         this.changes = changes;
         this.check = new MachineRequestCheck(
@@ -67,6 +71,8 @@ public final class MachinePeerApi implements PeerApi {
     /// Only a password identifies a caller here. The certificates of members are made for another purpose.
     @Override
     public void identify(Exchange exchange) {
+        // The port asks this for each route that changes the cluster.
+        audit.begin(exchange);
         if (refusal(exchange).isEmpty() && exchange.request().getHeaders().contains(HttpHeader.AUTHORIZATION)) {
             authenticator.identify(exchange);
         } else {

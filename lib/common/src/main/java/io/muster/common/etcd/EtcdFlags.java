@@ -42,6 +42,9 @@ public final class EtcdFlags {
             BackupFlags.RETENTION,
             BackupFlags.RESTORE_AFTER,
             BackupFlags.START_EMPTY,
+            "audit-log",
+            "audit-log-max-bytes",
+            "audit-log-reads",
             "check-config",
             "client-timeout",
             "client-cert-allowed-cn",
@@ -242,6 +245,17 @@ public final class EtcdFlags {
                 obeyed("log-format", new Kind.Choice(List.of("json", "console")), "", "json or console"),
                 obeyed("log-outputs", TEXT, "default", "comma-separated log targets: stderr, stdout or files"),
                 obeyed("log-output", TEXT, "default", "deprecated: use --log-outputs"),
+                obeyed(
+                        "audit-log",
+                        TEXT,
+                        "",
+                        "log changes and denied requests to this file, such as /var/log/muster/audit.log"),
+                obeyed("audit-log-reads", SWITCH, "false", "also log permitted reads to --audit-log"),
+                obeyed(
+                        "audit-log-max-bytes",
+                        COUNT,
+                        "536870912",
+                        "size of --audit-log together with its rotated files"),
                 obeyed("log-package-levels", TEXT, "", "per-package log levels, such as etcdserver=WARNING"),
                 obeyed("logger", TEXT, "", "set to zap for structured JSON logs (etcd 3.4)"));
     }

@@ -89,6 +89,8 @@ final class CredentialGate implements V3Gate {
         }
         return identify(client, users, requires)
                 .thenApply(result -> result.flatMap(identity -> {
+                    // So that the audit log names the user whom it denies.
+                    client.identified(identity.getUser());
                     V3Error denied = context.check(identity, requires);
                     return denied == null ? Result.of(identity) : denied.result();
                 }));

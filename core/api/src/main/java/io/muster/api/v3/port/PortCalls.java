@@ -15,6 +15,7 @@ import io.muster.member.v3.V3Settings;
 import io.muster.mvcc.Inspector;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.traffic.audit.Audit;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -38,6 +39,7 @@ public final class PortCalls {
     private final V3Dispatcher dispatcher;
     private final PartMemory parts;
     private final ClientTracker clients;
+    private final CallAudit audit;
     private final BooleanSupplier stopping;
     private final CallMeters meters;
     private final RequestDurations durations;
@@ -49,11 +51,13 @@ public final class PortCalls {
             V3Settings settings,
             PartMemory parts,
             ClientTracker clients,
+            Audit audit,
             MeterRegistry registry,
             BooleanSupplier stopping) {
         this.dispatcher = dispatcher;
         this.parts = parts;
         this.clients = clients;
+        this.audit = new CallAudit(audit);
         this.stopping = stopping;
         dispatcher.methods().forEach(method -> methods.put(method.name(), method));
         this.meters = new CallMeters(methods.values(), settings.extensiveMetrics(), registry);
@@ -90,10 +94,11 @@ public final class PortCalls {
             call.tally.received(request);
             String type = durations.typeOf(method, request);
             long begun = durations.now();
-            var _ = dispatcher.call(method, request, client).thenAccept(outcome -> {
-                durations.record(method, type, outcome instanceof Result.Ok, begun);
-                call.respond(outcome);
-            });
+            var _ = audit.call(method, request, client, () -> dispatcher.call(method, request, client))
+                    .thenAccept(outcome -> {
+                        durations.record(method, type, outcome instanceof Result.Ok, begun);
+                        call.respond(outcome);
+                    });
         }
         return result;
     }
@@ -107,13 +112,13 @@ public final class PortCalls {
     public <A> CompletableFuture<Result<A>> inspect(RemoteClient client, Function<Inspector, Result<A>> query) {
         return stopping.getAsBoolean()
                 ? CompletableFuture.completedFuture(V3Error.STOPPED.result())
-                : dispatcher.inspect(client, query);
+                : dispatcher.inspect(client, query).thenApply(outcome -> audit.inspected(client, outcome));
     }
 
     /// Like [V3Dispatcher#open].
     public <Q extends Message, A extends Message> V3Requests<Q> open(
             V3Method.Streaming<Q, A> method, V3Responses<A> responses, RemoteClient client) {
-        OpenStream<Q, A> call = new OpenStream<>(meters.of(method), client, responses);
+        OpenStream<Q, A> call = new OpenStream<>(meters.of(method), client, responses, audit.open(method, client));
         if (call.begin(true)) {
             call.requests = dispatcher.open(method, call, client);
         }
@@ -234,17 +239,26 @@ public final class PortCalls {
     private final class OpenStream<Q extends Message, A extends Message> extends Open
             implements V3Responses<A>, V3Requests<Q> {
         private final V3Responses<A> responses;
+        private final CallAudit.@Nullable OfStream trail;
         volatile @Nullable V3Requests<Q> requests;
 
-        OpenStream(CallMeters.OfMethod counters, RemoteClient client, V3Responses<A> responses) {
+        OpenStream(
+                CallMeters.OfMethod counters,
+                RemoteClient client,
+                V3Responses<A> responses,
+                CallAudit.@Nullable OfStream trail) {
             super(counters, client);
             this.responses = responses;
+            this.trail = trail;
         }
 
         @Override
         public CompletionStage<Void> take(Q message) {
             counters.received(message);
             tally.received(message);
+            if (trail != null) {
+                trail.received(message);
+            }
             V3Requests<Q> handler = requests;
             return handler == null ? CompletableFuture.completedFuture(null) : handler.take(message);
         }
@@ -266,6 +280,9 @@ public final class PortCalls {
             } else {
                 counters.sent(size);
                 tally.sent(reply.outline());
+                if (trail != null) {
+                    trail.sent(reply.head());
+                }
                 responses.send(reply);
             }
         }
@@ -289,6 +306,9 @@ public final class PortCalls {
         @Override
         public void fail(V3Error error) {
             status = error.code().number();
+            if (trail != null) {
+                trail.failed(error);
+            }
             responses.fail(error);
         }
     }

@@ -14,6 +14,7 @@ import io.muster.host.loop.Scheduler;
 import io.muster.http.server.Http2Service;
 import io.muster.http.server.PortUsage;
 import io.muster.member.v3.V3Settings;
+import io.muster.traffic.audit.Audit;
 import io.muster.traffic.limit.Throttle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -48,10 +49,15 @@ public final class V3Port implements Http2Service, AutoCloseable {
     /// @param dispatcher called at the first use, on a thread that may wait
     /// @param expected whether v3 clients are expected, see [#loaded]
     /// @param memory the pool that the port shares with the services
+    /// @param audit the audit of the whole port
     public record Source(
-            V3Settings settings, Supplier<V3Dispatcher> dispatcher, BooleanSupplier expected, MemoryPool memory) {
+            V3Settings settings,
+            Supplier<V3Dispatcher> dispatcher,
+            BooleanSupplier expected,
+            MemoryPool memory,
+            Audit audit) {
         public Source(V3Settings settings, Supplier<V3Dispatcher> dispatcher) {
-            this(settings, dispatcher, () -> false, MemoryPool.ofProcess());
+            this(settings, dispatcher, () -> false, MemoryPool.ofProcess(), Audit.OFF);
         }
     }
 
@@ -136,7 +142,7 @@ public final class V3Port implements Http2Service, AutoCloseable {
         synchronized (starting) {
             known = calls;
             if (known == null) {
-                known = new PortCalls(source.dispatcher().get(), settings(), parts, clients, meters, () -> stopping);
+                known = new PortCalls(source.dispatcher().get(), settings(), parts, clients, source.audit(), meters, () -> stopping);
                 calls = known;
             }
             return known;

@@ -1,0 +1,199 @@
+package io.muster.api.v3.port;
+
+import com.google.protobuf.Message;
+import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Reply;
+import io.muster.grpc.v3.AlarmRequest;
+import io.muster.grpc.v3.AuthenticateRequest;
+import io.muster.grpc.v3.TxnRequest;
+import io.muster.grpc.v3.WatchRequest;
+import io.muster.grpc.v3.WatchResponse;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.kv.RequestCheck;
+import io.muster.traffic.Sender;
+import io.muster.traffic.audit.Audit;
+import io.muster.traffic.audit.AuditEvent;
+import io.muster.traffic.audit.AuditResult;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Audits v3 calls, whatever their transport. Every method counts as a change unless it is listed here.
+record CallAudit(Audit audit) {
+    private static final String WATCH = "Watch/Watch";
+
+    // Only a denial of these is logged: they are frequent, and neither show nor change data.
+    private static final Set<String> ROUTINE =
+            Set.of("Health/Check", "Health/Watch", "Maintenance/Status", "Lease/LeaseKeepAlive");
+
+    private static final Set<String> READS = Set.of(
+            "KV/Range",
+            "KV/RangeStream",
+            WATCH,
+            "Lease/LeaseTimeToLive",
+            "Lease/LeaseLeases",
+            "Cluster/MemberList",
+            "Maintenance/Hash",
+            "Maintenance/HashKV",
+            "Auth/AuthStatus",
+            "Auth/UserGet",
+            "Auth/UserList",
+            "Auth/RoleGet",
+            "Auth/RoleList",
+            "Election/Leader",
+            "Election/Observe");
+
+    // Locks and watches keep only the text of an error.
+    private static final List<String> DENIALS = List.of(
+            V3Error.PERMISSION_DENIED.text(),
+            V3Error.INVALID_TOKEN.text(),
+            V3Error.USER_EMPTY.text(),
+            V3Error.AUTH_FAILED.text(),
+            V3Error.AUTH_OLD_REVISION.text(),
+            "against gateway will be ignored and not used as expected");
+
+    /// Makes a call, and logs its outcome, which also arrives if the client has gone.
+    <A extends Message> CompletableFuture<Result<V3Reply<A>>> call(
+            V3Method<?, A> method,
+            Message request,
+            RemoteClient client,
+            Supplier<CompletableFuture<Result<V3Reply<A>>>> call) {
+        if (!audit.isOn()) {
+            return call.get();
+        }
+        String name = name(method);
+        AuditEvent event = new AuditEvent("v3", name, isRead(name, request));
+        // A call may wait for long, and must not hold its value meanwhile.
+        Message kept = CallDescriptions.withoutValue(request);
+        return call.get().thenApply(outcome -> {
+            V3Error error = outcome instanceof Result.Failed<V3Reply<A>> failed ? failed.error() : null;
+            if (isWanted(name, event, error)) {
+                Sender sender = client.sender();
+                if (outcome instanceof Result.Ok<V3Reply<A>> ok) {
+                    CallDescriptions.describe(kept, ok.value().outline(), event);
+                    sender = kept instanceof AuthenticateRequest login ? sender.as(login.getName()) : sender;
+                } else {
+                    CallDescriptions.describe(kept, null, event);
+                }
+                record(event, sender, error);
+            }
+            return outcome;
+        });
+    }
+
+    /// Logs a read of the console, which has no request message.
+    <A> Result<A> inspected(RemoteClient client, Result<A> outcome) {
+        V3Error error = outcome instanceof Result.Failed<A> failed ? failed.error() : null;
+        record(new AuditEvent("v3", "Console/Inspect", true), client.sender(), error);
+        return outcome;
+    }
+
+    /// Null if nothing is audited.
+    @Nullable
+    OfStream open(V3Method<?, ?> method, RemoteClient client) {
+        return audit.isOn() ? new OfStream(method, client) : null;
+    }
+
+    /// A stream gets a line at its first response or its failure. Each watch in it counts as a stream.
+    final class OfStream {
+        private final String name;
+        private final boolean read;
+        private final RemoteClient client;
+
+        // Watches are created in order, and a session reads no requests while its responses pile up.
+        private final Queue<AuditEvent> pending = new ArrayDeque<>(1);
+        private boolean described;
+
+        private OfStream(V3Method<?, ?> method, RemoteClient client) {
+            this.name = name(method);
+            this.read = isRead(name, method.request());
+            this.client = client;
+        }
+
+        synchronized void received(Message request) {
+            if (request instanceof WatchRequest watch ? watch.hasCreateRequest() : !described) {
+                described = true;
+                AuditEvent event = new AuditEvent("v3", name, read);
+                CallDescriptions.describe(request, null, event);
+                pending.add(event);
+            }
+        }
+
+        void sent(Message head) {
+            if (!(head instanceof WatchResponse watch)) {
+                settle(null);
+            } else if (watch.getCreated()) {
+                settle(
+                        watch.getCanceled()
+                                ? new V3Error(V3Error.Code.INVALID_ARGUMENT, watch.getCancelReason())
+                                : null);
+            }
+        }
+
+        synchronized void failed(V3Error error) {
+            if (pending.isEmpty() && (!described || isDenial(error))) {
+                pending.add(new AuditEvent("v3", name, read));
+            }
+            described = true;
+            while (!pending.isEmpty()) {
+                settle(error);
+            }
+        }
+
+        private synchronized void settle(@Nullable V3Error error) {
+            AuditEvent event = pending.poll();
+            if (event != null && isWanted(name, event, error)) {
+                record(event, client.sender(), error);
+            }
+        }
+    }
+
+    private boolean isWanted(String name, AuditEvent event, @Nullable V3Error error) {
+        return !event.isRead() || (audit.logsReads() && !ROUTINE.contains(name)) || (error != null && isDenial(error));
+    }
+
+    // Only etcd's own texts are certain to repeat nothing of the request.
+    private void record(AuditEvent event, Sender sender, @Nullable V3Error error) {
+        if (error == null) {
+            audit.record(event.ended(sender, AuditResult.OK, ""));
+            return;
+        }
+        int own = error.text().indexOf("etcdserver: ");
+        String reason = own >= 0 ? error.text().substring(own) : error.code().name();
+        audit.record(event.ended(sender, result(error, event.isRead()), reason));
+    }
+
+    private static AuditResult result(V3Error error, boolean read) {
+        if (isDenial(error)) {
+            return AuditResult.DENIED;
+        }
+        return switch (error.code()) {
+            case UNAVAILABLE, CANCELLED, INTERNAL, UNKNOWN -> read ? AuditResult.FAILED : AuditResult.UNKNOWN;
+            default -> AuditResult.FAILED;
+        };
+    }
+
+    private static boolean isDenial(V3Error error) {
+        return error.code() == V3Error.Code.PERMISSION_DENIED
+                || error.code() == V3Error.Code.UNAUTHENTICATED
+                || DENIALS.stream().anyMatch(error.text()::endsWith);
+    }
+
+    private static boolean isRead(String name, Message request) {
+        return switch (request) {
+            case TxnRequest txn -> RequestCheck.isReadOnly(txn);
+            case AlarmRequest alarm -> alarm.getAction() == AlarmRequest.AlarmAction.GET;
+            default -> READS.contains(name) || ROUTINE.contains(name);
+        };
+    }
+
+    // Without the package, such as `KV/Put`.
+    private static String name(V3Method<?, ?> method) {
+        return method.name().substring(method.name().lastIndexOf('.') + 1);
+    }
+}

@@ -1,0 +1,208 @@
+package io.muster.traffic.audit;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The file of an audit log, for one thread. It rotates, and follows its path when another program moves the file.
+/// A pipe or a device is only written.
+public final class AuditFile {
+    private static final int FILES = 8;
+    private static final long MAX_RESERVE_BYTES = 512 << 20;
+
+    // Not numbers, which belong to logrotate.
+    private static final DateTimeFormatter SUFFIX = DateTimeFormatter.ofPattern(
+                    "'.'uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+    private static final String ROTATED = "\\.\\d{8}T\\d{6}\\.\\d{3}Z(\\.gz)?";
+
+    private final AuditSettings settings;
+    private final Path path;
+    private final InstantSource clock;
+
+    private @Nullable FileChannel channel;
+    private boolean regular;
+    private @Nullable Object identity;
+    private @Nullable FileStore dataDisk;
+    private boolean torn;
+
+    AuditFile(AuditSettings settings, InstantSource clock) {
+        this.settings = settings;
+        this.path = settings.file().toAbsolutePath().normalize();
+        this.clock = clock;
+    }
+
+    /// Creates the file if necessary, and fails unless it can be written and rotated.
+    public static void check(AuditSettings settings) throws IOException {
+        AuditFile file = new AuditFile(settings, InstantSource.system());
+        Path data = settings.dataDir().toAbsolutePath().normalize();
+        if (data.equals(file.path.getParent()) && Files.notExists(data)) {
+            Files.createDirectories(
+                    data, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        }
+        // Opening a pipe waits for its reader, and closing it ends that.
+        boolean special = Files.exists(file.path)
+                && Files.readAttributes(file.path, BasicFileAttributes.class).isOther();
+        if (!special) {
+            var _ = file.open();
+            file.close();
+        }
+        Path needed = file.regular ? directory(file.path.toRealPath()) : file.path;
+        if (!Files.isWritable(needed)) {
+            throw new AccessDeniedException(needed.toString());
+        }
+    }
+
+    /// The size at which a file is rotated.
+    long maxFileBytes() {
+        return settings.maxBytes() / FILES;
+    }
+
+    /// Appends whole lines. After a failure, the buffer's position is the number of bytes that were written.
+    void append(ByteBuffer lines) throws IOException {
+        try {
+            FileChannel out = prepare(lines.remaining());
+            if (torn) {
+                out.write(ByteBuffer.wrap(new byte[] {'\n'}));
+                torn = false;
+            }
+            while (lines.hasRemaining()) {
+                out.write(lines);
+            }
+        } catch (IOException e) {
+            torn |= lines.position() > 0 && lines.get(lines.position() - 1) != '\n';
+            close();
+            throw e;
+        }
+    }
+
+    /// Fsyncs and closes the file. The next lines open it again.
+    void close() throws IOException {
+        try (FileChannel open = channel) {
+            channel = null;
+            if (open != null && open.isOpen() && regular) {
+                open.force(false);
+            }
+        }
+    }
+
+    private FileChannel prepare(int bytes) throws IOException {
+        if (channel != null && regular && !Objects.equals(identity, identityAtPath())) {
+            close();
+        }
+        FileChannel out = channel != null ? channel : open();
+        if (regular && out.size() > 0 && out.size() + bytes > maxFileBytes()) {
+            rotate();
+            out = open();
+        }
+        if (dataDisk != null) {
+            long reserve = settings.minFreeBytes() + Math.min(MAX_RESERVE_BYTES, dataDisk.getTotalSpace() / 10);
+            if (dataDisk.getUsableSpace() < reserve) {
+                throw new IOException(
+                        "it leaves the last " + (reserve >> 20) + " MiB of the disk to the member's data");
+            }
+        }
+        return out;
+    }
+
+    private FileChannel open() throws IOException {
+        FileChannel opened = FileChannel.open(
+                path,
+                Set.of(CREATE, WRITE, APPEND),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        channel = opened;
+        // `/dev/stdout` may lead to a file that belongs to somebody else.
+        regular = Files.isRegularFile(path)
+                && !directory(path).equals(Path.of("/dev"))
+                && !path.startsWith("/dev/fd")
+                && !path.startsWith("/proc");
+        if (regular) {
+            identity = identityAtPath();
+            hideFromOthers();
+            torn = endsInsideLine();
+            FileStore disk = Files.getFileStore(path);
+            dataDisk = Files.exists(settings.dataDir()) && disk.equals(Files.getFileStore(settings.dataDir()))
+                    ? disk
+                    : null;
+        }
+        return opened;
+    }
+
+    // Access for the group may be meant for a log collector.
+    private void hideFromOthers() throws IOException {
+        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(path);
+        if (permissions.removeAll(PosixFilePermissions.fromString("------rwx"))) {
+            Files.setPosixFilePermissions(path, permissions);
+        }
+    }
+
+    private boolean endsInsideLine() throws IOException {
+        try (FileChannel in = FileChannel.open(path)) {
+            ByteBuffer last = ByteBuffer.allocate(1);
+            long size = in.size();
+            return size > 0 && in.read(last, size - 1) == 1 && last.get(0) != '\n';
+        }
+    }
+
+    private @Nullable Object identityAtPath() throws IOException {
+        try {
+            return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+        } catch (NoSuchFileException _) {
+            return null;
+        }
+    }
+
+    private void rotate() throws IOException {
+        close();
+        Path real = path.toRealPath();
+        Instant time = clock.instant();
+        while (Files.exists(Path.of(real + SUFFIX.format(time)))) {
+            time = time.plusMillis(1);
+        }
+        Files.move(real, Path.of(real + SUFFIX.format(time)));
+
+        Pattern own = Pattern.compile(Pattern.quote(String.valueOf(real.getFileName())) + ROTATED);
+        List<Path> newestFirst;
+        try (Stream<Path> files = Files.list(directory(real))) {
+            newestFirst = files.filter(file ->
+                            own.matcher(String.valueOf(file.getFileName())).matches())
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
+        }
+        long total = maxFileBytes();
+        for (Path file : newestFirst) {
+            total += file.toFile().length();
+            if (total > settings.maxBytes()) {
+                Files.deleteIfExists(file);
+            }
+        }
+    }
+
+    private static Path directory(Path file) {
+        return Objects.requireNonNullElse(file.getParent(), file);
+    }
+}
