@@ -35,8 +35,7 @@ public record HttpAudit(Audit audit, Supplier<Survey> keys) {
             "/muster/cert/generations",
             "/muster/join/plan",
             "/muster/join/auto/plan",
-            "/muster/limits",
-"/muster/roster",
+            "/muster/roster",
             "/muster/secret/members",
             "/muster/secret/report",
             "/muster/secret/poll");
@@ -58,7 +57,8 @@ public record HttpAudit(Audit audit, Supplier<Survey> keys) {
             "dryrun",
             "level",
             "stage",
-            "activesize", "persecond");
+            "activesize",
+            "persecond");
     private static final int SCANNED_BYTES = 8 << 10;
     private static final JsonFactory JSON = new JsonFactory();
 
@@ -103,7 +103,7 @@ public record HttpAudit(Audit audit, Supplier<Survey> keys) {
 
     // A snapshot changes nothing, but hands out all data.
     private static boolean isRead(String method, Route route) {
-        return method.equals("GET") || method.equals("HEAD")
+        return (method.equals("GET") || method.equals("HEAD"))
                 ? !route.path().equals(SnapshotApi.PATH)
                 : QUESTIONS.contains(route.path());
     }

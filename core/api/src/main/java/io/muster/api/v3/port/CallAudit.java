@@ -22,9 +22,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Audits v3 calls, whatever their transport. Every method counts as a change unless it is listed here.
 record CallAudit(Audit audit) {
+    private static final Logger LOG = LoggerFactory.getLogger(CallAudit.class);
     private static final String WATCH = "Watch/Watch";
 
     // Only a denial of these is logged: they are frequent, and neither show nor change data.
@@ -71,19 +74,30 @@ record CallAudit(Audit audit) {
         // A call may wait for long, and must not hold its value meanwhile.
         Message kept = CallDescriptions.withoutValue(request);
         return call.get().thenApply(outcome -> {
-            V3Error error = outcome instanceof Result.Failed<V3Reply<A>> failed ? failed.error() : null;
-            if (isWanted(name, event, error)) {
-                Sender sender = client.sender();
-                if (outcome instanceof Result.Ok<V3Reply<A>> ok) {
-                    CallDescriptions.describe(kept, ok.value().outline(), event);
-                    sender = kept instanceof AuthenticateRequest login ? sender.as(login.getName()) : sender;
-                } else {
-                    CallDescriptions.describe(kept, null, event);
-                }
-                record(event, sender, error);
+            try {
+                finish(name, kept, outcome, event, client.sender());
+            } catch (RuntimeException e) {
+                // The client must still get its response.
+                LOG.error("cannot describe a call of {} for the audit log", name, e);
+                audit.record(event.ended(client.sender(), AuditResult.UNKNOWN, "the description is incomplete"));
             }
             return outcome;
         });
+    }
+
+    private <A extends Message> void finish(
+            String name, Message request, Result<V3Reply<A>> outcome, AuditEvent event, Sender sender) {
+        V3Error error = outcome instanceof Result.Failed<V3Reply<A>> failed ? failed.error() : null;
+        if (isWanted(name, event, error)) {
+            CallDescriptions.describe(
+                    request,
+                    outcome instanceof Result.Ok<V3Reply<A>> ok ? ok.value().outline() : null,
+                    event);
+            record(
+                    event,
+                    error == null && request instanceof AuthenticateRequest login ? sender.as(login.getName()) : sender,
+                    error);
+        }
     }
 
     /// Logs a read of the console, which has no request message.
