@@ -11,6 +11,7 @@ import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.testing.Eventually;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -203,7 +204,7 @@ class AuditTest {
         for (String request : List.of(
                 "PUT /v2/keys/v2 HTTP/1.1\r\nHost: localhost\r\n\r\n",
                 "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + put.length() + "\r\n\r\n" + put)) {
-            try (Socket client = new Socket("127.0.0.1", place.client())) {
+            try (Socket client = new Socket(InetAddress.getLoopbackAddress(), place.client())) {
                 client.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             }
         }

@@ -38,6 +38,8 @@ class AuditedRoutesTest {
     private static final Set<String> UNAUDITED = Set.of(
             // Questions, which are posted because they have a body.
             "client /muster/cert/generations",
+            "client /muster/cert/list",
+            "client /muster/secret/cut-off",
             "client /muster/join/plan",
             "client /muster/join/auto/plan",
             "client /muster/roster",
@@ -126,7 +128,7 @@ class AuditedRoutesTest {
         String path = route.group(3).replaceAll("\\*|\\{\\w+}", "x");
         int status = servers.send(HttpRequest.newBuilder(URI.create(
                                 (route.group(1).equals("peer") ? place.peerUrl() : place.clientUrl()) + path))
-                        .header("Accept", path.matches("/(kv|keys|log-).*") ? "text/html" : "*/*")
+                        .header("Accept", path.matches("/(kv|keys|log-|clients).*") ? "text/html" : "*/*")
                         .header("Content-Type", "application/json")
                         .method(method, HttpRequest.BodyPublishers.ofString("["))
                         .build())

@@ -18,7 +18,6 @@ import io.muster.http.server.RequestTarget;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.KeySubscription;
 import io.muster.member.MemberStores;
-import io.muster.traffic.audit.AuditEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -123,10 +122,8 @@ public final class Console implements AutoCloseable {
     private void take(String path, PageFields form, Request request, Response response, Callback callback) {
         if (path.equals(LOG_IN)) {
             String name = form.asWritten("name");
-            RequestTrail.of(request).detail(AuditEvent.CLAIMED_USER, name);
             doorkeeper.logIn(name, form.asWritten("password"), request, response, callback, isRight -> {
                 if (isRight) {
-                    RequestTrail.of(request).user(name);
                     String back = form.get("back");
                     moveOn(isKey(back) ? back : "/", response, callback);
                 } else {

@@ -1,5 +1,6 @@
 package io.muster.api.v2;
 
+import io.muster.api.clients.RequestTrail;
 import io.muster.api.console.Doorkeeper;
 import io.muster.api.console.SessionCookies;
 import io.muster.api.console.Visitor;
@@ -7,6 +8,7 @@ import io.muster.common.bytes.Utf8;
 import io.muster.http.server.Exchange;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.reserved.ReservedAccess;
+import io.muster.traffic.audit.AuditEvent;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +74,7 @@ final class BrowserSessions implements Doorkeeper {
             Response response,
             Callback callback,
             Consumer<Boolean> service) {
+        RequestTrail.of(request).detail(AuditEvent.CLAIMED_USER, name);
         String pair = Base64.getEncoder().encodeToString(Utf8.encode(name + ":" + password));
         Request shown = new Request.Wrapper(request) {
             private final HttpFields headers =
@@ -84,6 +87,7 @@ final class BrowserSessions implements Doorkeeper {
         };
         authenticator.identify(shown, response, callback, caller -> {
             if (caller instanceof Caller.Known known) {
+                RequestTrail.of(request).user(known.name());
                 sessions.begin(known, request, response);
             }
             service.accept(caller instanceof Caller.Known);

@@ -33,6 +33,8 @@ public record HttpAudit(Audit audit, Supplier<Survey> keys) {
     // These use POST only to send a question.
     private static final Set<String> QUESTIONS = Set.of(
             "/muster/cert/generations",
+            "/muster/cert/list",
+            "/muster/secret/cut-off",
             "/muster/join/plan",
             "/muster/join/auto/plan",
             "/muster/roster",
@@ -58,7 +60,9 @@ public record HttpAudit(Audit audit, Supplier<Survey> keys) {
             "level",
             "stage",
             "activesize",
-            "persecond");
+            "persecond",
+            "step",
+            "directories");
     private static final int SCANNED_BYTES = 8 << 10;
     private static final JsonFactory JSON = new JsonFactory();
 

@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +48,7 @@ public final class AuditLog implements Audit, AutoCloseable {
     private Instant lastLoss = Instant.EPOCH;
 
     // Only the writer changes these.
-    private volatile long written;
+    private final AtomicLong written = new AtomicLong();
     private volatile @Nullable String failure;
     private volatile @Nullable Instant writingSince;
 
@@ -97,7 +98,7 @@ public final class AuditLog implements Audit, AutoCloseable {
     }
 
     public long writtenLines() {
-        return written;
+        return written.get();
     }
 
     public synchronized long lostLines() {
@@ -240,7 +241,7 @@ public final class AuditLog implements Audit, AutoCloseable {
         int count = 0;
         while (count < lines.size() && text.size() < limit) {
             Queued next = lines.get(count++);
-            text.writeBytes(AuditJson.write(next.event().line(next.time(), member, memberId, written + count)));
+            text.writeBytes(AuditJson.write(next.event().line(next.time(), member, memberId, written.get() + count)));
             text.write('\n');
         }
         if (count == 0) {
@@ -266,7 +267,7 @@ public final class AuditLog implements Audit, AutoCloseable {
         } finally {
             writingSince = null;
         }
-        written = written + count;
+        written.addAndGet(count);
         return count;
     }
 }

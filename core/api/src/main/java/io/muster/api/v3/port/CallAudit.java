@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Audits v3 calls, whatever their transport. Every method counts as a change unless it is listed here.
 record CallAudit(Audit audit) {
     private static final Logger LOG = LoggerFactory.getLogger(CallAudit.class);
+    private static final int PENDING_MAX = 64;
     private static final String WATCH = "Watch/Watch";
 
     // Only a denial of these is logged: they are frequent, and neither show nor change data.
@@ -119,8 +120,9 @@ record CallAudit(Audit audit) {
         private final boolean read;
         private final RemoteClient client;
 
-        // Watches are created in order, and a session reads no requests while its responses pile up.
+        // Watches are created in order. If a client does not read, the oldest ones lose their keys.
         private final Queue<AuditEvent> pending = new ArrayDeque<>(1);
+        private long forgotten;
         private boolean described;
 
         private OfStream(V3Method<?, ?> method, RemoteClient client) {
@@ -135,6 +137,10 @@ record CallAudit(Audit audit) {
                 AuditEvent event = new AuditEvent("v3", name, read);
                 CallDescriptions.describe(request, null, event);
                 pending.add(event);
+                if (pending.size() > PENDING_MAX) {
+                    pending.remove();
+                    forgotten++;
+                }
             }
         }
 
@@ -160,7 +166,8 @@ record CallAudit(Audit audit) {
         }
 
         private synchronized void settle(@Nullable V3Error error) {
-            AuditEvent event = pending.poll();
+            AuditEvent event = forgotten > 0 ? new AuditEvent("v3", name, read) : pending.poll();
+            forgotten = Math.max(0, forgotten - 1);
             if (event != null && isWanted(name, event, error)) {
                 record(event, client.sender(), error);
             }

@@ -142,7 +142,8 @@ public final class V3Port implements Http2Service, AutoCloseable {
         synchronized (starting) {
             known = calls;
             if (known == null) {
-                known = new PortCalls(source.dispatcher().get(), settings(), parts, clients, source.audit(), meters, () -> stopping);
+                known = new PortCalls(
+                        source.dispatcher().get(), settings(), parts, clients, source.audit(), meters, () -> stopping);
                 calls = known;
             }
             return known;
