@@ -77,6 +77,7 @@ class ClientsCommandTest {
             await(cluster, "v3app", each -> each.watches() == 0 && !each.connected());
             await(cluster, "idle", each -> !each.connected());
 
+            assertTrue(run(as("v3app", last), "clients").err().contains("certificate of root"));
             for (String line : List.of("user add root:roots", "user grant-role root root", "auth enable")) {
                 cluster.ok(line);
             }

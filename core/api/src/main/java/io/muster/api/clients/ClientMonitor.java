@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class ClientMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientMonitor.class);
     private static final int LOGGED_MAX = 20;
+    private static final int ROUNDS_PER_QUESTION = 3;
 
     private final ClientTracker tracker;
     private final ClientSurvey survey;
@@ -36,6 +37,9 @@ public final class ClientMonitor implements AutoCloseable {
 
     // For one round at a time.
     private Set<ShownCertificate> logged = Set.of();
+    private Set<String> asked = Set.of();
+    private List<SeenClient> others = List.of();
+    private int rounds;
 
     public ClientMonitor(MemberStatus member, ClientTracker tracker, ClientSurvey survey, MeterRegistry meters) {
         this.tracker = tracker;
@@ -75,7 +79,10 @@ public final class ClientMonitor implements AutoCloseable {
     private void round() {
         tracker.sweep();
         CertificateFindings local = examine(List.of());
-        List<SeenClient> others = local.doubtful().isEmpty() ? List.of() : survey.elsewhere(local.doubtful());
+        if (++rounds % ROUNDS_PER_QUESTION == 0 || !local.doubtful().equals(asked)) {
+            asked = local.doubtful();
+            others = asked.isEmpty() ? List.of() : survey.elsewhere(asked);
+        }
         CertificateFindings found = others.isEmpty() ? local : examine(others);
         findings = found;
         found.expiring().stream()
@@ -87,8 +94,8 @@ public final class ClientMonitor implements AutoCloseable {
         logged = Set.copyOf(found.expiring());
     }
 
-    private CertificateFindings examine(List<SeenClient> others) {
-        return CertificateFindings.of(survey.maintained(), others, survey.oldSecrets(), Instant.now());
+    private CertificateFindings examine(List<SeenClient> elsewhere) {
+        return CertificateFindings.of(survey.maintained(), elsewhere, survey.oldSecrets(), Instant.now());
     }
 
     // An exception would end the schedule.

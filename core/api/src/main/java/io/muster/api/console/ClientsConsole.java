@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves the page of the clients to the administrators of either API. It never holds the thread that calls it.
 public final class ClientsConsole implements RouteHandler, AutoCloseable {
-    static final String PATH = "/clients";
+    public static final String PATH = "/clients";
 
     private static final int ROWS_MAX = 200;
     private static final Duration REFRESH = Duration.ofSeconds(2);
@@ -200,7 +200,10 @@ public final class ClientsConsole implements RouteHandler, AutoCloseable {
         Model model() {
             String user = standing.get().user();
             return listed == null
-                    ? entry(user, "", "Only a user with the root role may see the clients.")
+                    ? entry(
+                            user,
+                            "",
+                            "Only a user with the root role, or the certificate of root, may see the clients.")
                     : new Model(assets, "Clients – Muster", banner(user), PATH, listed, null);
         }
     }

@@ -1,5 +1,6 @@
 package io.muster.api.v2;
 
+import io.muster.api.console.ClientsConsole;
 import io.muster.http.server.Exchange;
 import io.muster.http.tls.RequestCertificates;
 import io.muster.keyspace.Key;
@@ -8,6 +9,7 @@ import io.muster.keyspace.access.User;
 import io.muster.keyspace.reserved.ReservedAccess;
 import io.muster.member.cluster.LeaveProtocol;
 import io.muster.member.cluster.ReservationProtocol;
+import io.muster.traffic.inventory.ClusterClients;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,7 +27,8 @@ record ReservedGuard(Supplier<List<Key>> reserved, Supplier<Access> access) {
 
     // The last two release any reboot lock. A new or moved member gets no data without the secret, so the other routes
     // of the membership are no way to the keys.
-    private static final Set<String> WAYS_AROUND = Set.of(SnapshotApi.PATH, LeaveProtocol.LEAVE, LeaveProtocol.RETIRE);
+    private static final Set<String> WAYS_AROUND = Set.of(
+            ClusterClients.PATH, ClientsConsole.PATH, SnapshotApi.PATH, LeaveProtocol.LEAVE, LeaveProtocol.RETIRE);
 
     /// The access of a request's sender, as it is whenever the result is asked. The result does not refer to the
     // request.
