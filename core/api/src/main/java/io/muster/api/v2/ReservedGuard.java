@@ -30,8 +30,7 @@ record ReservedGuard(Supplier<List<Key>> reserved, Supplier<Access> access) {
     private static final Set<String> WAYS_AROUND = Set.of(
             ClusterClients.PATH, ClientsConsole.PATH, SnapshotApi.PATH, LeaveProtocol.LEAVE, LeaveProtocol.RETIRE);
 
-    /// The access of a request's sender, as it is whenever the result is asked. The result does not refer to the
-    // request.
+    /// The access of a request's sender at each later call. The result does not refer to the request.
     Supplier<ReservedAccess> of(Request request, Supplier<Caller> caller) {
         if (!isCertified(request)) {
             return () -> ReservedAccess.UNRESTRICTED;

@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 /// The v2 directories that are closed to application certificates.
 ///
 /// @param directories clean paths, in order
-/// @param settled whether [ClientChange.ReserveInitially] comes too late: it was applied, or an operator has opened
-// keys
+/// @param settled whether [ClientChange.ReserveInitially] comes too late, because it was applied or an
+///     operator has opened keys
 public record Reservations(List<String> directories, boolean settled) {
     public static final Reservations NONE = new Reservations(List.of(), false);
 
