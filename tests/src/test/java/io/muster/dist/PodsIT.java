@@ -147,6 +147,11 @@ class PodsIT {
             DurableFile.write(
                     mounted, secret + ClusterSecret.generate(new SecureRandom()).reveal(), DurableFile.OWNER_ONLY);
             awaitCertificate(api, Files.readString(directory.resolve("app/tls.crt")));
+            Eventually.await(
+                    "the listed certificate",
+                    PATIENCE,
+                    () -> asRoot(0, "cert", "list").output(),
+                    list -> list.matches("(?s).*app, .*, valid\n.*"));
 
             pods.get(1).terminate();
             pods.get(2).terminate();
