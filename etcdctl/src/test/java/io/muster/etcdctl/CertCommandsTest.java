@@ -209,15 +209,17 @@ class CertCommandsTest {
             }
             var other = new SecretRing(List.of(ClusterSecret.generate(new SecureRandom())));
             Instant now = Instant.now();
-            record(cluster, cluster.ring, "soon", now.minus(Duration.ofDays(85)));
             record(cluster, cluster.ring, "past", now.minus(Duration.ofDays(91)));
             record(cluster, other, "former", now);
             // As from etcdctl 0.3.0.
-            Path unlisted = Files.createDirectory(root.resolve("unlisted"));
-            try (var directory = CertDirectory.open(unlisted)) {
-                directory.write(cluster.ring.issue(new CertifiedClient.User("unlisted", 0), now, Duration.ofHours(1)));
+            for (String name : List.of("renewed", "used")) {
+                try (var directory = CertDirectory.open(Files.createDirectory(root.resolve(name)))) {
+                    directory.write(cluster.ring.issue(
+                            new CertifiedClient.User(name, 0), now.minus(Duration.ofDays(85)), Duration.ofDays(90)));
+                }
             }
-            cluster.ok("cert renew " + unlisted);
+            cluster.ok("cert renew " + root.resolve("renewed"));
+            assertSucceeds(run(env(root.resolve("used"), cluster.members.getFirst()), "", "put a 1"));
 
             assertEquals("", cluster.run("cert revoke gone").err());
             CommandLine typo = cluster.run("cert revoke App");
@@ -231,8 +233,8 @@ class CertCommandsTest {
                             "former: from a dropped secret",
                             "gone: revoked",
                             "past: expired",
-                            "soon: expires soon",
-                            "unlisted: valid"),
+                            "renewed: valid",
+                            "used: expires soon"),
                     cluster.ok("cert list")
                             .lines()
                             .map(line -> line.replaceFirst(",.*,", ":"))

@@ -6,12 +6,11 @@ import io.muster.common.bytes.JsonWriter;
 import io.muster.common.cluster.Feature;
 import io.muster.etcdctl.v3.HolderClient;
 import io.muster.etcdctl.v3.Invocation;
-import io.muster.keyspace.membership.ClientRecord;
 import io.muster.member.cluster.CertificateProtocol;
 import io.muster.member.cluster.CertificateProtocol.CertificateList;
 import io.muster.member.cluster.CertificateProtocol.GenerationsQuery;
 import io.muster.member.cluster.CertificateProtocol.ListedCertificate;
-import java.time.Duration;
+import io.muster.traffic.inventory.ShownCertificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,13 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// `cert list`.
 final class CertList {
     private static final List<String> HEADS = List.of("NAME", "SECRET", "ISSUED", "EXPIRES", "STATE");
-    private static final Duration SOON = Duration.ofDays(30);
     private static final String REVOKED = "revoked";
     private static final String GAPS =
             "Note: only the latest certificate of each name is listed; earlier ones may still"
                     + " be valid. One from etcdctl 0.3.0, or from before cluster version "
                     + Feature.CLIENT_RECORD.version()
-                    + ", is missing until its renewal.";
+                    + ", is missing unless it is in use or has been renewed.";
 
     /// A line of the list.
     ///
@@ -64,23 +62,17 @@ final class CertList {
         list.generations().keySet().forEach(name -> byName.put(name, new Row(name, null, REVOKED)));
         list.certificates().forEach(each -> byName.put(each.name(), new Row(each.name(), each, state(each, list))));
         List<Row> rows = List.copyOf(byName.values());
-        boolean full = list.certificates().size() >= ClientRecord.MAX_NAMES;
         run.printer()
                 .rows(
                         HEADS,
                         rows.stream().map(Row::cells).toList(),
                         json -> json.open()
                                 .member("certificates", rows, (out, row) -> row.writeTo(out))
-                                .member("full")
-                                .raw(String.valueOf(full))
+                                .member("warnings", list.gaps(), JsonWriter::string)
                                 .close(),
                         () -> {});
         run.printer().warn(GAPS);
-        if (full) {
-            run.printer()
-                    .warn("Warning: the list has reached its limit of " + ClientRecord.MAX_NAMES
-                            + " names, so further ones may be missing; a new name replaces an expired one");
-        }
+        list.gaps().forEach(gap -> run.printer().warn("Warning: " + gap));
         return ExitCode.OK;
     }
 
@@ -106,18 +98,23 @@ final class CertList {
     }
 
     private static String state(ListedCertificate certificate, CertificateList list) {
-        long left = certificate.expires() - list.now();
         if (certificate.generation() < list.generations().getOrDefault(certificate.name(), 0L)) {
             return REVOKED;
         }
         if (!list.secrets().contains(certificate.secret())) {
             return "from a dropped secret";
         }
-        if (left < 0) {
+        if (certificate.expires() < list.now()) {
             return "expired";
         }
-        return left <= Math.min(SOON.toSeconds(), (certificate.expires() - certificate.issued()) / 4)
-                ? "expires soon"
-                : "valid";
+        var shown = new ShownCertificate(
+                certificate.name(),
+                ShownCertificate.Kind.ISSUED,
+                certificate.secret(),
+                "",
+                certificate.issued(),
+                certificate.expires(),
+                certificate.generation());
+        return shown.isDue(Instant.ofEpochSecond(list.now())) ? "expires soon" : "valid";
     }
 }

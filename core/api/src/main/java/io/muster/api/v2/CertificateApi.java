@@ -1,6 +1,7 @@
 package io.muster.api.v2;
 
 import io.muster.api.clients.CertificateRecorder;
+import io.muster.api.clients.ClientSurvey;
 import io.muster.api.v2.MessageRoutes.Denial;
 import io.muster.common.admission.Audience;
 import io.muster.common.cluster.Feature;
@@ -18,6 +19,7 @@ import io.muster.http.tls.RequestCertificates;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.User;
+import io.muster.keyspace.membership.ClientRecord;
 import io.muster.keyspace.membership.IssuedCertificate;
 import io.muster.keyspace.membership.Revocations;
 import io.muster.keyspace.reserved.MachineKeys;
@@ -35,6 +37,9 @@ import io.muster.member.cluster.CertificateProtocol.NewCertificate;
 import io.muster.member.cluster.CertificateProtocol.Recorded;
 import io.muster.member.cluster.CertificateProtocol.RenewalOrder;
 import io.muster.member.cluster.CertificateProtocol.RenewedCertificate;
+import io.muster.traffic.inventory.ClusterClients;
+import io.muster.traffic.inventory.SeenClient;
+import io.muster.traffic.inventory.ShownCertificate;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -49,7 +54,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import javax.crypto.KeyAgreement;
@@ -60,7 +67,7 @@ import org.slf4j.LoggerFactory;
 /// The routes of [CertificateProtocol].
 ///
 /// @param closeRevoked closes the connections of clients whose revocation this member has applied
-record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRevoked) {
+record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRevoked, ClientSurvey clients) {
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateApi.class);
     private static final String COMMAND = "etcdctl cert";
@@ -131,18 +138,38 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
         if (unavailable.isPresent()) {
             throw new Denial(409, unavailable.get());
         }
-        List<ListedCertificate> listed = new ArrayList<>();
-        member.cluster()
-                .clients()
-                .issued()
-                .forEach((name, each) -> listed.add(new ListedCertificate(
+        Map<String, IssuedCertificate> recorded = member.cluster().clients().issued();
+        Map<String, ListedCertificate> latest = new HashMap<>();
+        recorded.forEach((name, each) -> latest.put(
+                name,
+                new ListedCertificate(
                         name,
                         each.issuer(),
                         each.generation(),
                         each.issued().getEpochSecond(),
                         each.expires().getEpochSecond())));
+        // Certificates in use fill the gaps of the record, such as those from release 0.3.0.
+        ClusterClients seen = clients.cluster().join();
+        for (SeenClient client : seen.clients()) {
+            ShownCertificate shown = client.certificate();
+            if (shown != null
+                    && shown.kind() == ShownCertificate.Kind.ISSUED
+                    && !shown.name().isEmpty()) {
+                latest.merge(
+                        shown.name(),
+                        new ListedCertificate(
+                                shown.name(), shown.issuer(), shown.generation(), shown.issuedAt(), shown.expiresAt()),
+                        (known, other) -> other.issued() > known.issued() ? other : known);
+            }
+        }
+        List<String> gaps = new ArrayList<>(seen.gaps());
+        if (recorded.size() >= ClientRecord.MAX_NAMES) {
+            gaps.add("the list has reached its limit of " + ClientRecord.MAX_NAMES
+                    + " names, so further ones may be missing; a new name replaces an expired one");
+        }
         return new CertificateList(
-                listed,
+                List.copyOf(latest.values()),
+                gaps,
                 revocations.generations(),
                 secret.file().current().fingerprints(),
                 secret.clock().instant().getEpochSecond());

@@ -254,7 +254,7 @@ public final class ClientApi implements AutoCloseable {
         new LimitApi(member, v3Roots, limits::isRoot, secret.isPresent(), certificates).addTo(membership);
         secret.ifPresent(
                 given -> new RotationApi(member, given.file(), clients).addTo(new MessageRoutes(routes, () -> true)));
-        secret.ifPresent(given -> new CertificateApi(member, given, closeRevoked).addTo(membership));
+        secret.ifPresent(given -> new CertificateApi(member, given, closeRevoked, clients).addTo(membership));
         secret.ifPresent(_ -> new ReservationApi(member).addTo(membership));
         member.conditions().include(() -> namesakes.findings(member.members()));
         new DoctorApi(member).addTo(routes);

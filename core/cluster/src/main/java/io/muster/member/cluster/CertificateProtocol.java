@@ -46,11 +46,16 @@ public final class CertificateProtocol {
 
     /// What the cluster knows about its client certificates.
     ///
+    /// @param gaps why further certificates may be missing, as printable text
     /// @param generations the current generation of each name that has been revoked
     /// @param secrets the fingerprints of the secrets that the member trusts
     /// @param now the member's time, in seconds since the epoch
     public record CertificateList(
-            List<ListedCertificate> certificates, Map<String, Long> generations, List<String> secrets, long now) {}
+            List<ListedCertificate> certificates,
+            List<String> gaps,
+            Map<String, Long> generations,
+            List<String> secrets,
+            long now) {}
 
     /// The latest certificate of a name. Times are in seconds since the epoch.
     ///

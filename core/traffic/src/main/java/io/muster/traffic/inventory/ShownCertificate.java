@@ -80,7 +80,7 @@ public record ShownCertificate(
     }
 
     /// Whether it is in the last quarter of its lifetime and in its last 30 days, or has expired.
-    boolean isDue(Instant now) {
+    public boolean isDue(Instant now) {
         Duration left = remaining(now);
         return left.compareTo(lifetime().dividedBy(4)) <= 0 && left.compareTo(WARNING_MAX) <= 0;
     }
