@@ -103,6 +103,13 @@ class AuditCommandTest {
     }
 
     @Test
+    void warnsOfJoinedFiles() throws IOException {
+        ofB = Files.readString(root.resolve("audit.log")) + ofB;
+
+        assertTrue(audit(Map.of(), "-").err().contains("Warning: the time in standard input goes back"));
+    }
+
+    @Test
     void refusesWhatItCannotSearch() throws IOException {
         String other =
                 Files.writeString(root.resolve("other"), "hello\nnull\n{}\n").toString();

@@ -25,6 +25,7 @@ public final class AuditLog implements Audit, AutoCloseable {
 
     // Lines gather for this long, so that the thread is not woken for each.
     private static final Duration GATHERING = Duration.ofMillis(10);
+    private static final Duration FAILURE_PAUSE = Duration.ofMillis(200);
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration HUNG = Duration.ofSeconds(5);
     private static final Duration LOSS_REPORTED = Duration.ofHours(1);
@@ -181,7 +182,7 @@ public final class AuditLog implements Audit, AutoCloseable {
                     queuedBytes -= bytes;
                 }
                 if (!last) {
-                    Thread.sleep(GATHERING);
+                    Thread.sleep(failure == null ? GATHERING : FAILURE_PAUSE);
                 }
             }
             file.close();

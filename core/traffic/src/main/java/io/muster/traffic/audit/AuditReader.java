@@ -26,6 +26,8 @@ public final class AuditReader implements Closeable {
     private int limit;
     private long skipped;
     private long newer;
+    private Instant last = Instant.MIN;
+    private boolean unordered;
 
     /// @param name stands for the file in messages
     public AuditReader(String name, InputStream source) throws IOException {
@@ -44,6 +46,7 @@ public final class AuditReader implements Closeable {
             for (byte[] text = readLine(); text != null; text = readLine()) {
                 Timed line = text.length == 0 ? null : parse(text);
                 if (line != null) {
+                    checkOrder(line.time(), warnings);
                     return line;
                 }
             }
@@ -62,6 +65,15 @@ public final class AuditReader implements Closeable {
     @Override
     public void close() throws IOException {
         in.close();
+    }
+
+    private void checkOrder(Instant time, Consumer<String> warnings) {
+        if (!unordered && last.getEpochSecond() > time.getEpochSecond() + 1) {
+            unordered = true;
+            warnings.accept("the time in " + name + " goes back from " + last + " to " + time
+                    + ", so the order, gaps and ends of leases may be wrong; name joined files separately");
+        }
+        last = time;
     }
 
     private @Nullable Timed parse(byte[] text) {

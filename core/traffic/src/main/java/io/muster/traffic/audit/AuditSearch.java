@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class AuditSearch {
     /// A line that the query wants.
     ///
-    /// @param keys the wanted ones of its keys; for the end of a lease, those that earlier lines have attached to
-    // it
+    /// @param keys its wanted keys; for the end of a lease, those that earlier lines have given the lease
     public record Match(AuditLine line, List<AuditLine.Keys> keys) {}
 
     /// The time that the files cover for one member.
