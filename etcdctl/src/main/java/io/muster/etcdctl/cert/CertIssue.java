@@ -58,7 +58,7 @@ final class CertIssue {
         IssueTerms terms = CertVerbs.post(holder, CertificateProtocol.TERMS, client, IssueTerms.class);
         if (!hasCn) {
             // Release 0.3.0 would accept the certificate after its revocation. Only later ones keep the list.
-            var _ = CertList.fetch(holder, "--no-cn");
+            var _ = CertList.fetch(holder, false, "--no-cn");
         }
         var secrets = IssuingSecrets.find(holder, terms.secrets());
         TlsIdentity identity = secrets.newestFirst()

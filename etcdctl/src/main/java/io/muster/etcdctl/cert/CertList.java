@@ -8,7 +8,7 @@ import io.muster.etcdctl.v3.HolderClient;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.member.cluster.CertificateProtocol;
 import io.muster.member.cluster.CertificateProtocol.CertificateList;
-import io.muster.member.cluster.CertificateProtocol.GenerationsQuery;
+import io.muster.member.cluster.CertificateProtocol.ListQuery;
 import io.muster.member.cluster.CertificateProtocol.ListedCertificate;
 import io.muster.traffic.inventory.ShownCertificate;
 import java.time.Instant;
@@ -57,7 +57,7 @@ final class CertList {
 
     static ExitCode run(Invocation run) throws CommandFailure {
         run.expect(0, 0, "cert list takes no arguments");
-        CertificateList list = fetch(HolderClient.open(run), "cert list");
+        CertificateList list = fetch(HolderClient.open(run), true, "cert list");
         SortedMap<String, Row> byName = new TreeMap<>();
         list.generations().keySet().forEach(name -> byName.put(name, new Row(name, null, REVOKED)));
         list.certificates().forEach(each -> byName.put(each.name(), new Row(each.name(), each, state(each, list))));
@@ -76,14 +76,14 @@ final class CertList {
         return ExitCode.OK;
     }
 
-    static CertificateList fetch(HolderClient holder) throws CommandFailure {
-        return CertVerbs.post(holder, CertificateProtocol.LIST, new GenerationsQuery(), CertificateList.class);
+    static CertificateList fetch(HolderClient holder, boolean inUse) throws CommandFailure {
+        return CertVerbs.post(holder, CertificateProtocol.LIST, new ListQuery(inUse), CertificateList.class);
     }
 
     /// The same, with a failure that names what needs the list.
-    static CertificateList fetch(HolderClient holder, String purpose) throws CommandFailure {
+    static CertificateList fetch(HolderClient holder, boolean inUse, String purpose) throws CommandFailure {
         try {
-            return fetch(holder);
+            return fetch(holder, inUse);
         } catch (CommandFailure e) {
             throw CertVerbs.failure("cannot use " + purpose + ": " + reason(e));
         }

@@ -5,7 +5,7 @@ import io.muster.common.flags.Spelling;
 import io.muster.common.secret.LocalTls;
 import io.muster.etcdctl.v3.GoText;
 import io.muster.etcdctl.v3.HolderClient;
-import io.muster.member.cluster.CertificateProtocol.ListedCertificate;
+import io.muster.member.cluster.CertificateProtocol.CertificateList;
 import java.text.Normalizer;
 import java.util.Collection;
 import java.util.Comparator;
@@ -28,9 +28,10 @@ final class NameCheck {
         Set<String> known = new TreeSet<>(Set.of(LocalTls.USER));
         String doubt = "the cluster knows no certificate for " + GoText.quote(name);
         try {
-            CertList.fetch(holder).certificates().stream()
-                    .map(ListedCertificate::name)
-                    .forEach(known::add);
+            addNames(CertList.fetch(holder, false), known);
+            if (!known.contains(name)) {
+                addNames(CertList.fetch(holder, true), known);
+            }
         } catch (CommandFailure e) {
             doubt = "cannot tell whether " + GoText.quote(name) + " has a certificate (" + CertList.reason(e) + ")";
         }
@@ -45,6 +46,10 @@ final class NameCheck {
                                 .map(GoText::quote)
                                 .collect(Collectors.joining(
                                         " or ", "; did you mean ", "? This command has not revoked that"))));
+    }
+
+    private static void addNames(CertificateList list, Set<String> names) {
+        list.certificates().forEach(certificate -> names.add(certificate.name()));
     }
 
     private static List<String> near(String name, Collection<String> known) {

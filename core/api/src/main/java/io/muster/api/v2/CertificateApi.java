@@ -32,6 +32,7 @@ import io.muster.member.cluster.CertificateProtocol.Enforced;
 import io.muster.member.cluster.CertificateProtocol.Generations;
 import io.muster.member.cluster.CertificateProtocol.GenerationsQuery;
 import io.muster.member.cluster.CertificateProtocol.IssueTerms;
+import io.muster.member.cluster.CertificateProtocol.ListQuery;
 import io.muster.member.cluster.CertificateProtocol.ListedCertificate;
 import io.muster.member.cluster.CertificateProtocol.NewCertificate;
 import io.muster.member.cluster.CertificateProtocol.Recorded;
@@ -90,7 +91,7 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
                 CertificateName.class,
                 (of, _) -> enforce(current().generation(of.name())));
         routes.add(CertificateProtocol.RECORD, holders, COMMAND, NewCertificate.class, (issued, _) -> record(issued));
-        routes.add(CertificateProtocol.LIST, holders, COMMAND, GenerationsQuery.class, (_, _) -> list());
+        routes.add(CertificateProtocol.LIST, holders, COMMAND, ListQuery.class, (query, _) -> list(query));
         routes.add(CertificateProtocol.RENEW, Audience.ANYONE, COMMAND, RenewalOrder.class, this::renew);
     }
 
@@ -132,7 +133,7 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
         }
     }
 
-    private CertificateList list() throws Denial {
+    private CertificateList list(ListQuery query) throws Denial {
         Revocations revocations = current();
         Optional<String> unavailable = new CertificateRecorder(member).unavailable();
         if (unavailable.isPresent()) {
@@ -148,7 +149,23 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
                         each.generation(),
                         each.issued().getEpochSecond(),
                         each.expires().getEpochSecond())));
-        // Certificates in use fill the gaps of the record, such as those from release 0.3.0.
+        List<String> gaps = new ArrayList<>(query.inUse() ? addInUse(latest) : List.of());
+        if (recorded.size() >= ClientRecord.MAX_NAMES) {
+            gaps.add("the list has reached its limit of " + ClientRecord.MAX_NAMES
+                    + " names, so further ones may be missing; a new name replaces an expired one");
+        }
+        return new CertificateList(
+                List.copyOf(latest.values()),
+                gaps,
+                revocations.generations(),
+                secret.file().current().fingerprints(),
+                secret.clock().instant().getEpochSecond());
+    }
+
+    /// Adds the certificates that the record lacks, such as those from release 0.3.0, if a client has shown them.
+    ///
+    /// @return why some may still be missing
+    private List<String> addInUse(Map<String, ListedCertificate> latest) {
         ClusterClients seen = clients.cluster().join();
         for (SeenClient client : seen.clients()) {
             ShownCertificate shown = client.certificate();
@@ -162,17 +179,7 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
                         (known, other) -> other.issued() > known.issued() ? other : known);
             }
         }
-        List<String> gaps = new ArrayList<>(seen.gaps());
-        if (recorded.size() >= ClientRecord.MAX_NAMES) {
-            gaps.add("the list has reached its limit of " + ClientRecord.MAX_NAMES
-                    + " names, so further ones may be missing; a new name replaces an expired one");
-        }
-        return new CertificateList(
-                List.copyOf(latest.values()),
-                gaps,
-                revocations.generations(),
-                secret.file().current().fingerprints(),
-                secret.clock().instant().getEpochSecond());
+        return seen.gaps();
     }
 
     private Enforced revoke(String name) throws Denial {

@@ -31,7 +31,7 @@ public final class CertificateProtocol {
     /// Takes a [NewCertificate], adds it to the list, and returns [Recorded]. Release 0.3.0 lacks it.
     public static final String RECORD = "/muster/cert/record";
 
-    /// Takes a [GenerationsQuery], and returns a [CertificateList]. Release 0.3.0 lacks it.
+    /// Takes a [ListQuery], and returns a [CertificateList]. Release 0.3.0 lacks it.
     public static final String LIST = "/muster/cert/list";
 
     private CertificateProtocol() {}
@@ -43,6 +43,11 @@ public final class CertificateProtocol {
     ///
     /// @param obstacle why the list lacks the certificate; empty if it has it
     public record Recorded(String obstacle) {}
+
+    /// The request for [#LIST].
+    ///
+    /// @param inUse whether to ask all members for their clients' certificates, which waits for a silent member
+    public record ListQuery(boolean inUse) {}
 
     /// What the cluster knows about its client certificates.
     ///
