@@ -27,6 +27,8 @@ import java.util.List;
 /// The command `clients`. Any member reports the clients of all.
 final class ClientsCommand {
     private static final Flag WATCH = Flag.toggle("watch", "refresh every 2 seconds, until interrupted");
+    private static final Flag OUTPUT =
+            Flag.text("output", "simple or json, like --write-out").withLetter("o");
     private static final Duration REFRESH = Duration.ofSeconds(2);
     private static final int WATCHED_ROWS = 30;
     private static final String CLEAR_SCREEN = "\033[H\033[2J";
@@ -46,9 +48,15 @@ final class ClientsCommand {
 
     private final V3Options options;
     private final Printer printer;
+    private final boolean json;
     private final List<String> urls;
 
     private ClientsCommand(Invocation run) throws CommandFailure {
+        String output = run.line().text(OUTPUT);
+        if (!List.of("", "simple", "json").contains(output)) {
+            throw Invocation.usage("clients has no output format '" + output + "'; use simple or json");
+        }
+        this.json = output.isEmpty() ? run.printer().format() == Format.JSON : output.equals("json");
         this.options = run.options();
         this.printer = run.printer();
         this.urls = new ArrayList<>(options.endpoints());
@@ -59,7 +67,7 @@ final class ClientsCommand {
                         "clients",
                         "list the clients of all members, the busiest first",
                         "",
-                        List.of(WATCH),
+                        List.of(WATCH, OUTPUT),
                         ClientsCommand::run)
                 .printing(Format.SIMPLE, Format.TABLE, Format.JSON);
     }
@@ -84,7 +92,7 @@ final class ClientsCommand {
     }
 
     private void refresh(ClusterClients report) {
-        if (printer.format() != Format.JSON) {
+        if (!json) {
             printer.line((Boolean.getBoolean("muster.terminal") ? CLEAR_SCREEN : "")
                     + Instant.ofEpochSecond(report.time()) + ": "
                     + Math.min(WATCHED_ROWS, report.clients().size()) + " of "
@@ -94,7 +102,7 @@ final class ClientsCommand {
     }
 
     private void print(ClusterClients report, int rowsMax) {
-        if (printer.format() == Format.JSON) {
+        if (json) {
             printer.line(ClientJson.write(report));
         } else {
             printer.line(V3Table.of(

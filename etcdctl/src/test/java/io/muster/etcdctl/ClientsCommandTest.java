@@ -87,7 +87,7 @@ class ClientsCommandTest {
             await(cluster, "root", each -> each.prefixes().contains(new SeenClient.Prefix("/a", 1)));
 
             cluster.stop(last);
-            try (var watch = new BackgroundCommand(cluster.env(), "clients --watch -w json")) {
+            try (var watch = new BackgroundCommand(cluster.env(), "clients --watch -o json")) {
                 Eventually.await("two reports", () -> watch.out().lines().count() > 2);
                 assertFalse(ClientJson.read(watch.out().lines().findFirst().orElseThrow(), ClusterClients.class)
                         .complete());
@@ -155,6 +155,23 @@ class ClientsCommandTest {
                 Eventually.await("the log", () -> log.text().contains("(CN=billing)"));
                 assertTrue(cluster.ok("clients").contains("no longer accepted"));
             }
+        }
+    }
+
+    @Test
+    void rotationByHandShowsTheClientsOfTheOldSecretAlsoAfterTheSwap() throws Exception {
+        try (var cluster = new SecureMembers(root, 1)) {
+            Place member = cluster.members.getFirst();
+            cluster.ok("cert issue billing --out " + root.resolve("billing"));
+            assertEquals(0, run(as("billing", member), "put k v").exitCode());
+            String swapped = cluster.ok("secret new") + cluster.ring.reveal();
+            for (Path file : List.of(member.secretFile(), cluster.secretFile)) {
+                DurableFile.write(file, swapped, DurableFile.OWNER_ONLY);
+            }
+
+            String warning = cluster.ring.fingerprints().getFirst() + ": billing";
+            Eventually.await("doctor", () -> cluster.run("doctor").out().contains(warning));
+            assertTrue(cluster.ok("clients").lines().anyMatch(row -> row.matches(".* billing .*old secret.*")));
         }
     }
 

@@ -168,6 +168,10 @@ class MetricsTest {
                 etcd_store_watchers gauge
                 etcd_store_writes_failed_total counter
                 etcd_store_writes_total counter
+                muster_client_certificate_expiration_timestamp_seconds gauge
+                muster_client_certificates_expiring gauge
+                muster_clients gauge
+                muster_clients_dropped_total counter
                 muster_cluster_version gauge
                 muster_cluster_version_supported gauge
                 muster_condition gauge
@@ -182,6 +186,9 @@ class MetricsTest {
                 muster_limit_waiting gauge
                 muster_memory_live_bytes gauge
                 muster_memory_max_bytes gauge
+                muster_throttle_delayed_requests_total counter
+                muster_throttle_refused_requests_total counter
+                muster_throttle_waiting_requests gauge
                 muster_writes_refused gauge
                 process_cpu_seconds_total counter
                 process_max_fds gauge

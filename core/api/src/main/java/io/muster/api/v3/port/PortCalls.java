@@ -1,5 +1,6 @@
 package io.muster.api.v3.port;
 
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.api.clients.ClientTracker;
@@ -110,6 +111,9 @@ public final class PortCalls {
 
     /// Like [V3Dispatcher#inspect].
     public <A> CompletableFuture<Result<A>> inspect(RemoteClient client, Function<Inspector, Result<A>> query) {
+        var tally = new CallTally(clients.connection(client.endPoint()), client);
+        tally.received(Empty.getDefaultInstance());
+        var _ = client.ended().thenRun(tally::end);
         return stopping.getAsBoolean()
                 ? CompletableFuture.completedFuture(V3Error.STOPPED.result())
                 : dispatcher.inspect(client, query).thenApply(outcome -> audit.inspected(client, outcome));
