@@ -91,6 +91,9 @@ class SecretRotateTest {
 
             Eventually.await("the new secret", () -> Files.mismatch(last.secretFile(), cluster.secretFile) < 0);
 
+            // The restarted member may have been the only one that has seen this client.
+            cluster.ok("cert renew " + root.resolve("app") + " --endpoints="
+                    + cluster.members.getFirst().url());
             var done = new AtomicBoolean();
             var writes = new FutureTask<>(() -> count(cluster, proxy, done));
             Thread.ofPlatform().start(writes);
