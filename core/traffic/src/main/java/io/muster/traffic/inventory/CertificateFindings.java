@@ -18,8 +18,7 @@ import java.util.stream.Stream;
 /// @param inUse the earliest expiry first
 /// @param expiring those of them that are due
 /// @param ofOldSecret those that a rotation will cut off
-/// @param doubtful the names of absent clients among these, which may have moved to another member with a new
-// certificate
+/// @param doubtful the names of absent clients among these, which another member may know with a new one
 public record CertificateFindings(
         List<ShownCertificate> inUse,
         List<ShownCertificate> expiring,
