@@ -1,6 +1,7 @@
 package io.muster.api.keys;
 
 import io.muster.api.Dialect;
+import io.muster.api.console.ClientsConsole;
 import io.muster.api.console.V3ConsoleRoutes;
 import io.muster.http.server.AllowedHosts;
 import io.muster.http.server.ClientLimits;
@@ -42,6 +43,7 @@ public record ClientSettings(
             "/v3",
             "/v3beta",
             "/assets",
+            ClientsConsole.PATH,
             V3ConsoleRoutes.PREFIX);
 
     public ClientSettings {
