@@ -83,7 +83,7 @@ public record Access(boolean enabled, PSortedMap<String, User> users, PSortedMap
                 .filter(name -> !name.equals(Role.GUEST))
                 .flatMap(name -> role(name).stream());
         Stream<Role> guest = role(Role.GUEST).stream()
-                .map(role -> new Role(Role.GUEST, role.permissions().without(Permissions.ALL)));
+                .map(role -> new Role(Role.GUEST, role.permissions().without(Permissions.ALL_IN_ANY_SPELLING)));
         return Stream.concat(own, guest).anyMatch(role -> role.allows(path, writes, recursive));
     }
 

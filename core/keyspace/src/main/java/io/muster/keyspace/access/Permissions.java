@@ -15,6 +15,9 @@ public record Permissions(
         @Nullable List<String> read, @Nullable List<String> write) {
     static final Permissions ALL = new Permissions(List.of("/*"), List.of("/*"));
 
+    /// Both spellings of [#ALL]. Early releases of etcd 2 gave the guest role `*`, which migrated clusters still have.
+    static final Permissions ALL_IN_ANY_SPELLING = new Permissions(List.of("/*", "*"), List.of("/*", "*"));
+
     /// No permissions at all.
     public static final Permissions NONE = new Permissions(null, null);
 
