@@ -221,6 +221,9 @@ class CertCommandsTest {
             cluster.ok("cert renew " + root.resolve("renewed"));
             assertSucceeds(run(env(root.resolve("used"), cluster.members.getFirst()), "", "put a 1"));
 
+            // As after an aborted rotation.
+            record(cluster, other, "used", now);
+
             assertEquals("", cluster.run("cert revoke gone").err());
             CommandLine typo = cluster.run("cert revoke App");
             assertSucceeds(typo);

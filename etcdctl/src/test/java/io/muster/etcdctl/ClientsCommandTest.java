@@ -143,8 +143,9 @@ class ClientsCommandTest {
 
                 assertEquals(
                         List.of("  billing at 127.0.0.1, connected"), named(cluster.run("secret rotate --finish")));
-                assertTrue(
-                        named(cluster.run("secret rotate --abort")).getFirst().startsWith("  moved at 127.0.0.1"));
+                CommandLine abort = cluster.run("secret rotate --abort");
+                assertTrue(named(abort).getFirst().startsWith("  moved at 127.0.0.1"));
+                assertFalse(abort.err().contains("cert revoke"), "that would end the previous files too");
                 assertEquals(before, Files.readString(first.secretFile()));
                 assertTrue(cluster.ok("clients").contains("connected, old secret"));
                 String old = cluster.ring.fingerprints().getFirst();

@@ -133,7 +133,10 @@ public final class RotateCommand {
             return;
         }
         requireAllReady(first);
-        requireUnused(first.from(), "Give each new files from etcdctl cert issue, and let it connect with them");
+        requireUnused(
+                first.from(),
+                "Give each new files from etcdctl cert issue, and let it connect with them; retire an unused name"
+                        + " with etcdctl cert revoke NAME");
         // Also for the machines that have joined with the old secret.
         if (!own.state().equals(first.at(Stage.FINISHED))) {
             var _ = add(first, newSecret(first));
@@ -157,7 +160,11 @@ public final class RotateCommand {
                 throw failure("the new secret " + first.to()
                         + " already signs, so it is too late to abort; run etcdctl secret rotate --finish");
             }
-            requireUnused(first.to(), "Give each its previous files, and let it connect with them");
+            // A revocation would also end the previous files, so it is no remedy here.
+            requireUnused(
+                    first.to(),
+                    "Give each its previous files, and let it connect with them; a name that has never used its new"
+                            + " files needs --force");
         }
         for (Rotation first : rotations) {
             Rotation aborted = first.at(Stage.ABORTED);
@@ -188,9 +195,7 @@ public final class RotateCommand {
         String list = String.join("\n", lines);
         if (!forced) {
             throw failure(list + "\nNothing was changed. "
-                    + (effect.clients().isEmpty()
-                            ? "Upgrade or check those members"
-                            : remedy + "; retire an unused name with etcdctl cert revoke NAME")
+                    + (effect.clients().isEmpty() ? "Upgrade or check those members" : remedy)
                     + ". Then repeat this command, or add --force to continue anyway.");
         }
         host.printError("Warning: " + list);

@@ -55,11 +55,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import javax.crypto.KeyAgreement;
 import org.eclipse.jetty.server.Request;
 import org.slf4j.Logger;
@@ -167,6 +169,11 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
     /// @return why some may still be missing
     private List<String> addInUse(Map<String, ListedCertificate> latest) {
         ClusterClients seen = clients.cluster().join();
+        List<String> trusted = secret.file().current().fingerprints();
+        // After an aborted rotation, an earlier certificate works and the latest does not.
+        Comparator<ListedCertificate> relevance = Comparator.comparingLong(ListedCertificate::generation)
+                .thenComparing(each -> trusted.contains(each.secret()))
+                .thenComparingLong(ListedCertificate::issued);
         for (SeenClient client : seen.clients()) {
             ShownCertificate shown = client.certificate();
             if (shown != null
@@ -176,7 +183,7 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
                         shown.name(),
                         new ListedCertificate(
                                 shown.name(), shown.issuer(), shown.generation(), shown.issuedAt(), shown.expiresAt()),
-                        (known, other) -> other.issued() > known.issued() ? other : known);
+                        BinaryOperator.maxBy(relevance));
             }
         }
         return seen.gaps();
