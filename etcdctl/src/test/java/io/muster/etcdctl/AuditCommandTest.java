@@ -103,6 +103,12 @@ class AuditCommandTest {
     }
 
     @Test
+    void warnsIfTheFilterLooksLikeALogin() {
+        String err = audit(Map.of(), "--user", "root:hunter2", "-").err();
+        assertTrue(err.contains("audit needs no login") && !err.contains("hunter2"), err);
+    }
+
+    @Test
     void warnsOfJoinedFiles() throws IOException {
         ofB = Files.readString(root.resolve("audit.log")) + ofB;
 

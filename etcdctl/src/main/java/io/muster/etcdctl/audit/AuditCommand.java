@@ -70,6 +70,10 @@ record AuditCommand(Invocation run) {
         for (AuditSearch.Period period : search.periods()) {
             note("Searched member " + period.member() + " from " + period.from() + " to " + period.to() + ".");
         }
+        // A name may have a colon too, as in Kubernetes' certificates.
+        if (found == 0 && run.line().text(AuditVerb.USER).contains(":")) {
+            note("Warning: --user selects the requests of a name here, and audit needs no login; give no password");
+        }
         note((found == 0 ? "No request matches. " : "")
                 + "Each member logs only the requests that it received, so search the files of all members.");
     }

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /// The description of one request, of bounded size. One thread at a time fills it.
 public final class AuditEvent {
@@ -27,7 +26,6 @@ public final class AuditEvent {
     private static final int TEXT_CHARS = 512;
     private static final int DETAILS = 16;
     private static final int OBJECT_BYTES = 200;
-    private static final Pattern URL_CREDENTIALS = Pattern.compile("://[^/@\\s]*@");
 
     private final String api;
     private final String operation;
@@ -45,7 +43,7 @@ public final class AuditEvent {
     /// @param read whether the request changes nothing
     public AuditEvent(String api, String operation, boolean read) {
         this.api = api;
-        this.operation = clip(operation);
+        this.operation = clip(withoutCredentials(operation));
         this.read = read;
     }
 
@@ -84,7 +82,7 @@ public final class AuditEvent {
     /// Adds what the request names besides keys. Several texts of one name are joined. Never pass a secret.
     public AuditEvent detail(String name, String text) {
         if (details.size() < DETAILS && name.length() < TEXT_CHARS) {
-            details.merge(name, clip(text), (first, second) -> clip(first + "," + second));
+            details.merge(name, clip(withoutCredentials(text)), (first, second) -> clip(first + "," + second));
         }
         return this;
     }
@@ -105,7 +103,7 @@ public final class AuditEvent {
     public AuditEvent ended(Sender from, AuditResult outcome, String reason) {
         sender = from;
         result = outcome;
-        error = clip(reason);
+        error = clip(withoutCredentials(reason));
         return this;
     }
 
@@ -153,10 +151,14 @@ public final class AuditEvent {
 
     // A secret may have been given by mistake in place of a name or inside a URL.
     private static String clean(String text) {
-        return text.isEmpty()
-                ? text
-                : Utf8.withoutLoneSurrogates(ClusterSecret.redact(
-                        text.contains("@") ? URL_CREDENTIALS.matcher(text).replaceAll("://") : text));
+        return text.isEmpty() ? text : Utf8.withoutLoneSurrogates(ClusterSecret.redact(text));
+    }
+
+    // Up to the last `@`, because a password may have any character.
+    private static String withoutCredentials(String text) {
+        int scheme = text.indexOf("://");
+        int at = text.lastIndexOf('@');
+        return scheme < 0 || at < scheme ? text : text.substring(0, scheme + 3) + text.substring(at + 1);
     }
 
     private static String clip(String text) {

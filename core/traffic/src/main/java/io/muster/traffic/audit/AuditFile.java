@@ -4,6 +4,8 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,13 +17,16 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -39,10 +44,24 @@ public final class AuditFile {
                     "'.'uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
     private static final String ROTATED = "\\.\\d{8}T\\d{6}\\.\\d{3}Z(\\.gz)?";
+    private static final int TYPE_BITS = 0xf000;
+    private static final int SOCKET = 0xc000;
+
+    // These paths cannot be opened if they lead to systemd's socket. If they lead to a file, a second descriptor would
+    // have its own position, and the server's log would overwrite the lines.
+    private static final Map<String, FileDescriptor> INHERITED = Map.of(
+            "/dev/stdout", FileDescriptor.out,
+            "/dev/fd/1", FileDescriptor.out,
+            "/proc/self/fd/1", FileDescriptor.out,
+            "/dev/stderr", FileDescriptor.err,
+            "/dev/fd/2", FileDescriptor.err,
+            "/proc/self/fd/2", FileDescriptor.err);
 
     private final AuditSettings settings;
     private final Path path;
     private final InstantSource clock;
+    // Never closed, because the process shares it.
+    private final @Nullable FileChannel inherited;
 
     private @Nullable FileChannel channel;
     private boolean regular;
@@ -54,11 +73,16 @@ public final class AuditFile {
         this.settings = settings;
         this.path = settings.file().toAbsolutePath().normalize();
         this.clock = clock;
+        FileDescriptor descriptor = INHERITED.get(path.toString());
+        this.inherited = descriptor == null ? null : new FileOutputStream(descriptor).getChannel();
     }
 
     /// Creates the file if necessary, and fails unless it can be written and rotated.
     public static void check(AuditSettings settings) throws IOException {
         AuditFile file = new AuditFile(settings, InstantSource.system());
+        if (file.inherited != null) {
+            return;
+        }
         Path data = settings.dataDir().toAbsolutePath().normalize();
         if (data.equals(file.path.getParent()) && Files.notExists(data)) {
             Files.createDirectories(
@@ -70,6 +94,8 @@ public final class AuditFile {
         if (!special) {
             var _ = file.open();
             file.close();
+        } else if (((Integer) Files.getAttribute(file.path, "unix:mode") & TYPE_BITS) == SOCKET) {
+            throw new IOException("it is a socket");
         }
         Path needed = file.regular ? directory(file.path.toRealPath()) : file.path;
         if (!Files.isWritable(needed)) {
@@ -85,7 +111,7 @@ public final class AuditFile {
     /// Appends whole lines. After a failure, the buffer's position is the number of bytes that were written.
     void append(ByteBuffer lines) throws IOException {
         try {
-            FileChannel out = prepare(lines.remaining());
+            FileChannel out = inherited != null ? inherited : prepare(lines.remaining());
             if (torn) {
                 out.write(ByteBuffer.wrap(new byte[] {'\n'}));
                 torn = false;
@@ -135,7 +161,7 @@ public final class AuditFile {
                 Set.of(CREATE, WRITE, APPEND),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         channel = opened;
-        // `/dev/stdout` may lead to a file that belongs to somebody else.
+        // `/dev/fd/3` may lead to a file that belongs to somebody else.
         regular = Files.isRegularFile(path)
                 && !directory(path).equals(Path.of("/dev"))
                 && !path.startsWith("/dev/fd")
@@ -179,12 +205,6 @@ public final class AuditFile {
     private void rotate() throws IOException {
         close();
         Path real = path.toRealPath();
-        Instant time = clock.instant();
-        while (Files.exists(Path.of(real + SUFFIX.format(time)))) {
-            time = time.plusMillis(1);
-        }
-        Files.move(real, Path.of(real + SUFFIX.format(time)));
-
         Pattern own = Pattern.compile(Pattern.quote(String.valueOf(real.getFileName())) + ROTATED);
         List<Path> newestFirst;
         try (Stream<Path> files = Files.list(directory(real))) {
@@ -193,12 +213,29 @@ public final class AuditFile {
                     .sorted(Comparator.reverseOrder())
                     .toList();
         }
-        long total = maxFileBytes();
+        // The names decide which files are deleted, so they must ascend even if the clock has been set back.
+        Instant time = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+        if (!newestFirst.isEmpty()) {
+            String suffix =
+                    newestFirst.getFirst().toString().substring(real.toString().length());
+            Instant newest = rotatedAt(suffix);
+            time = time.isAfter(newest) ? time : newest.plusMillis(1);
+        }
+        long total = maxFileBytes() + Files.size(real);
+        Files.move(real, Path.of(real + SUFFIX.format(time)));
         for (Path file : newestFirst) {
             total += file.toFile().length();
             if (total > settings.maxBytes()) {
                 Files.deleteIfExists(file);
             }
+        }
+    }
+
+    private static Instant rotatedAt(String suffix) {
+        try {
+            return SUFFIX.parse(suffix.replace(".gz", ""), Instant::from);
+        } catch (DateTimeException _) {
+            return Instant.EPOCH;
         }
     }
 

@@ -2,12 +2,17 @@ package io.muster.traffic.audit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.Eventually;
+import io.muster.testing.TestJvm;
 import io.muster.traffic.Sender;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -52,6 +57,60 @@ class AuditLogTest {
         assertEquals(
                 IntStream.range(2000 - keys.size(), 2000).mapToObj(i -> "/" + i).toList(), keys);
         assertEquals(List.of(), warnings);
+    }
+
+    @Test
+    void rotationKeepsTheNewestLinesAfterTheClockIsSetBack() throws IOException {
+        for (int days : List.of(2, 0)) {
+            ahead.set(Duration.ofDays(days));
+            try (AuditLog log = start(64 << 10, 0)) {
+                IntStream.range(0, days > 0 ? 1000 : 150).forEach(i -> log.record(put("/" + days + "/" + i)));
+            }
+        }
+        assertEquals(150, keys("/0/").size());
+    }
+
+    @Test
+    void sharesStandardOutputWithTheRestOfTheProcess() throws Exception {
+        Process process = new ProcessBuilder(TestJvm.command(List.of(), ToStandardOutput.class))
+                .redirectOutput(file().toFile())
+                .start();
+        assertEquals(0, process.waitFor());
+        assertEquals(List.of("/kept"), keys("/"));
+        assertTrue(Files.readAllLines(file()).contains("x".repeat(1000)));
+    }
+
+    static final class ToStandardOutput {
+        private ToStandardOutput() {}
+
+        static void main() throws IOException {
+            var settings = new AuditSettings(Path.of("/dev/stdout"), false, 1 << 20, Path.of("none"), 0);
+            AuditFile.check(settings);
+            try (AuditLog log = AuditLog.start(settings, "m", 1, InstantSource.system())) {
+                log.record(put("/kept"));
+            }
+            IO.println("x".repeat(1000));
+        }
+    }
+
+    @Test
+    void refusesASocketAtTheStart() throws IOException {
+        try (var socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            socket.bind(UnixDomainSocketAddress.of(file()));
+            assertThrows(IOException.class, () -> AuditFile.check(new AuditSettings(file(), false, 1 << 20, root, 0)));
+        }
+    }
+
+    @Test
+    void noPartOfAPasswordInAUrlAppears() throws IOException {
+        AuditEvent event = put("/a");
+        for (String password : List.of("x@SECRET", "SECRET/x", "SECRET x", "SECRET".repeat(100))) {
+            event.detail("peerURLs", "http://u:" + password + "@host");
+        }
+        try (AuditLog log = start()) {
+            log.record(event);
+        }
+        assertTrue(Files.readString(file()).contains('"' + "http://host,".repeat(3) + "http://host" + '"'));
     }
 
     @Test
