@@ -58,6 +58,15 @@ class ClientsCommandTest {
                 assertEquals("127.0.0.1", watcher.via());
                 assertEquals(List.of(new SeenClient.Prefix("/shop/cart/", 1)), watcher.prefixes());
                 assertEquals(
+                        List.of(),
+                        ClientJson.read(run(cluster.env(), "clients -o json").out(), ClusterClients.class)
+                                .clients()
+                                .stream()
+                                .filter(each -> each.name().equals("v3app")
+                                        && each.via().isEmpty())
+                                .toList(),
+                        "the proxy's health checks are no client at its own address");
+                assertEquals(
                         "127.0.0.1",
                         await(cluster, "v2app", each -> each.watches() == 1).via());
                 assertEquals(

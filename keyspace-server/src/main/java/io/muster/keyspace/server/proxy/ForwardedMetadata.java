@@ -32,10 +32,11 @@ record ForwardedMetadata(Map<String, String> identity, Map<String, String> all) 
         identity.put("grpcgateway-accept", "*/*");
         RequestCertificates.toPassOn(caller.connection().getEndPoint())
                 .ifPresent(certificate -> identity.put(RequestCertificates.METADATA, certificate));
-        Map<String, String> all = new HashMap<>(identity);
         if (caller.connection().getEndPoint().getRemoteSocketAddress() instanceof InetSocketAddress client) {
-            all.put(RequestCertificates.ADDRESS_METADATA, client.getAddress().getHostAddress());
+            identity.put(
+                    RequestCertificates.ADDRESS_METADATA, client.getAddress().getHostAddress());
         }
+        Map<String, String> all = new HashMap<>(identity);
         for (String name : PASSED) {
             String value = caller.header().apply(name);
             if (value != null) {
