@@ -120,6 +120,24 @@ class CertCommandsTest {
     }
 
     @Test
+    void auditLogNamesCertificatesDirectoriesAndReasons() throws Exception {
+        Path log = root.resolve("audit.log");
+        try (var cluster = new SecureMembers(root, 1, "--audit-log=" + log)) {
+            cluster.ok("cert issue billing --out " + root.resolve("app"));
+            cluster.ok("reserved close");
+            assertFails("not a reserved directory", cluster.run("reserved open /other"));
+        }
+
+        List<String> lines = Files.readAllLines(log);
+        for (String expected : List.of(
+                ".*/muster/cert/record.*billing.*",
+                ".*/muster/reserved.*/_coreos.com/fleet.*",
+                ".*/muster/reserved.*not a reserved directory.*")) {
+            assertTrue(lines.stream().anyMatch(line -> line.matches(expected)), () -> expected + " in " + lines);
+        }
+    }
+
+    @Test
     void revocationEndsAGrpcWatchOnAnotherMemberAndNamesAStoppedOne() throws Exception {
         try (var cluster = new SecureMembers(root, 3)) {
             Place second = cluster.members.get(1);

@@ -136,7 +136,7 @@ public final class RotateCommand {
         requireUnused(
                 first.from(),
                 "Give each new files from etcdctl cert issue, and let it connect with them; retire an unused name"
-                        + " with etcdctl cert revoke NAME");
+                        + " with etcdctl cert revoke NAME, which for root also ends copies of /run/muster/tls");
         // Also for the machines that have joined with the old secret.
         if (!own.state().equals(first.at(Stage.FINISHED))) {
             var _ = add(first, newSecret(first));

@@ -87,7 +87,8 @@ public final class Senders {
                         : Optional.of(of(socket, new Named("", shown), false, ""))
                                 .filter(_ -> socket.isOpen());
             } catch (SSLPeerUnverifiedException _) {
-                // It has no certificate so far.
+                // A slow handshake is no anonymous client. One without a certificate appears with its first request.
+                return Optional.empty();
             }
         }
         return System.currentTimeMillis() - socket.getCreatedTimeStamp() < UNUSED_MILLIS

@@ -2,6 +2,7 @@ package io.muster.api.v2;
 
 import io.muster.api.clients.CertificateRecorder;
 import io.muster.api.clients.ClientSurvey;
+import io.muster.api.clients.RequestTrail;
 import io.muster.api.v2.MessageRoutes.Denial;
 import io.muster.common.admission.Audience;
 import io.muster.common.cluster.Feature;
@@ -92,7 +93,7 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
                 COMMAND,
                 CertificateName.class,
                 (of, _) -> enforce(current().generation(of.name())));
-        routes.add(CertificateProtocol.RECORD, holders, COMMAND, NewCertificate.class, (issued, _) -> record(issued));
+        routes.add(CertificateProtocol.RECORD, holders, COMMAND, NewCertificate.class, this::record);
         routes.add(CertificateProtocol.LIST, holders, COMMAND, ListQuery.class, (query, _) -> list(query));
         routes.add(CertificateProtocol.RENEW, Audience.ANYONE, COMMAND, RenewalOrder.class, this::renew);
     }
@@ -125,9 +126,11 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
                                 .isPresent());
     }
 
-    private Recorded record(NewCertificate issued) throws Denial {
+    private Recorded record(NewCertificate issued, Exchange exchange) throws Denial {
         try {
             X509Certificate certificate = Pem.certificate(issued.certificate().getBytes(StandardCharsets.UTF_8));
+            CertifiedClient.displayName(certificate)
+                    .ifPresent(name -> RequestTrail.of(exchange.request()).detail("name", name));
             return new Recorded(
                     new CertificateRecorder(member).record(certificate).orElse(""));
         } catch (CertificateException _) {

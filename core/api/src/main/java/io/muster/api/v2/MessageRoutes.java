@@ -1,6 +1,7 @@
 package io.muster.api.v2;
 
 import io.javalin.http.Context;
+import io.muster.api.clients.RequestTrail;
 import io.muster.common.admission.Audience;
 import io.muster.common.admission.Body;
 import io.muster.http.server.Exchange;
@@ -51,6 +52,7 @@ record MessageRoutes(Routes routes, BooleanSupplier open) {
             Record response = action.perform(JoinProtocol.read(exchange.body(), type), exchange);
             context.status(200).contentType(Routes.JSON).result(JoinProtocol.write(response));
         } catch (Denial e) {
+            RequestTrail.of(exchange.request()).detail("reason", String.valueOf(e.getMessage()));
             Routes.message(context, e.status, String.valueOf(e.getMessage()));
         } catch (IOException _) {
             Routes.message(context, 400, "the body is malformed; use " + command);

@@ -1,5 +1,6 @@
 package io.muster.api.v2;
 
+import io.muster.api.clients.RequestTrail;
 import io.muster.api.v2.MessageRoutes.Denial;
 import io.muster.common.admission.Audience;
 import io.muster.common.cluster.Feature;
@@ -93,6 +94,7 @@ record ReservationApi(MemberView member) {
                 instanceof Failure failure) {
             throw new Denial(failure.code() == ErrorCode.UNAUTHORIZED ? 401 : 503, failure.cause());
         }
+        change.directories().forEach(each -> RequestTrail.of(exchange.request()).detail("changed", each));
         LOG.info("{} {} to application certificates", change.closed() ? "closed" : "opened", change.directories());
     }
 
