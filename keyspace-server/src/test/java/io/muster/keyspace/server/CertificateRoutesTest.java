@@ -246,6 +246,30 @@ class CertificateRoutesTest {
     }
 
     @Test
+    void clientOfAProxyCannotRenewTheCertificateThatTheProxyShowsForAll() throws Exception {
+        secure.startCluster(member);
+        Place proxy = secure.place("proxy");
+        secure.startProxy(proxy, member);
+        secure.awaitWrite(proxy);
+        TlsIdentity front = secure.issue(new CertifiedClient.User("root", 0));
+        SSLContext tls = front.context(_ -> {});
+        KeyPair keys = CertificateTemplate.newKeys();
+        String proof = RenewalProof.sign(front.certificate(), front.key(), keys.getPublic());
+
+        for (Place place : List.of(member, proxy)) {
+            HttpRequest direct = renewal(place, keys.getPublic().getEncoded());
+            Eventually.await("a renewal at " + place.name(), () -> status(tls, direct) == 200);
+            for (String header : List.of("Via: 1.1 front", "X-Forwarded-For: 127.0.0.2", "Forwarded: for=127.0.0.2")) {
+                HttpRequest relayed = HttpRequest.newBuilder(direct, (_, _) -> true)
+                        .headers(header.split(": ", 2))
+                        .build();
+                assertEquals(403, status(tls, relayed), place.name() + ", " + header);
+                assertEquals(200, status(tls, proving(relayed, proof)), place.name() + ", " + header);
+            }
+        }
+    }
+
+    @Test
     void proxyDisconnectsAClientWhoseCertificateExpires() throws Exception {
         secure.startCluster(member);
         Place proxy = secure.place("proxy");

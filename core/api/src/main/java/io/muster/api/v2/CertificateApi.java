@@ -247,15 +247,12 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
                 .filter(each -> each.isIssuerOf(shown))
                 .findFirst()
                 .orElseThrow(() -> new Denial(403, subject + " comes from a former cluster secret" + REISSUE));
-        // Certificates are public, so a proxy may only vouch for one that it could have issued itself.
-        if (RequestCertificates.ofConnection(exchange.request())
-                        .filter(ca::isIssuerOf)
-                        .isEmpty()
-                && !RenewalProof.isValid(proof(exchange), shown, key)) {
+        Optional<String> doubt = doubt(exchange.request(), ca);
+        if (doubt.isPresent() && !RenewalProof.isValid(proof(exchange), shown, key)) {
             throw new Denial(
                     403,
-                    subject + " and the proxy come from different cluster secrets, and the request does not prove the"
-                            + " current key; upgrade etcdctl, or renew at the URL of a member");
+                    subject + doubt.get() + ", and the request does not prove the current key; upgrade etcdctl, or"
+                            + " renew at the URL of a member");
         }
         Duration lifetime = Duration.between(from, until).minus(DerivedCa.BACKDATING);
         X509Certificate renewed =
@@ -267,6 +264,17 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
                 Pem.text(renewed),
                 ring.trusted(DerivedCa.Port.CLIENT).stream().map(Pem::text).toList(),
                 rotation.underWay() && rotation.from().equals(ca.fingerprint()));
+    }
+
+    /// Why the handshake does not prove that the sender has the certificate's key; empty if it does.
+    private static Optional<String> doubt(Request request, DerivedCa ca) {
+        if (RequestCertificates.isShared(request)) {
+            return Optional.of(" is shown by a proxy for all its clients");
+        }
+        // Certificates are public, so a proxy may only vouch for one that it could have issued itself.
+        return RequestCertificates.ofConnection(request).filter(ca::isIssuerOf).isPresent()
+                ? Optional.empty()
+                : Optional.of(" and the proxy come from different cluster secrets");
     }
 
     // An instance that still renews with the old secret must not hide its name's certificate from the new one.

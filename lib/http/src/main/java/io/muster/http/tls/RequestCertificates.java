@@ -87,16 +87,22 @@ public final class RequestCertificates {
     /// The user that the client's certificate names. Other proxies show their own certificate for every client, so it
     /// names nobody.
     public static Optional<String> userName(Request request) {
-        HttpFields headers = request.getHeaders();
-        if (request.getAttribute(HEADER) instanceof X509Certificate forwarded) {
-            boolean oneHop = !headers.contains(HttpHeader.FORWARDED)
-                    && PROXIED.stream()
-                            .allMatch(name -> headers.getCSV(name, false).size() <= 1);
-            return oneHop ? SubjectNames.commonName(forwarded.getSubjectX500Principal()) : Optional.empty();
+        if (isShared(request)) {
+            return Optional.empty();
         }
-        return PROXIED.stream().anyMatch(headers::contains)
-                ? Optional.empty()
+        return request.getAttribute(HEADER) instanceof X509Certificate forwarded
+                ? SubjectNames.commonName(forwarded.getSubjectX500Principal())
                 : ServerTls.commonName(endPoint(request));
+    }
+
+    /// Whether the certificate is that of a proxy on the way, which shows it for all its clients.
+    public static boolean isShared(Request request) {
+        HttpFields headers = request.getHeaders();
+        if (request.getAttribute(HEADER) == null) {
+            return PROXIED.stream().anyMatch(headers::contains);
+        }
+        return headers.contains(HttpHeader.FORWARDED)
+                || PROXIED.stream().anyMatch(name -> headers.getCSV(name, false).size() > 1);
     }
 
     /// For a proxy: names its client in the headers that it forwards, whatever the client has claimed.
