@@ -76,7 +76,7 @@ final class BackupTrial implements V3Trial {
         }
     }
 
-    private static double rate(StaticCluster cluster, Duration length) throws IOException {
+    static double rate(StaticCluster cluster, Duration length) throws IOException {
         Target target = new Target("muster", cluster, new KeySet(100_000, 256));
         double rate = Load.run(target.leaderUrl(), CLIENTS, target.keys()::putter, length)
                 .perSecond();

@@ -40,6 +40,7 @@ public final class V3Bench {
         trials.add(new EmbeddedTrial());
         trials.add(new WorkloadTrial());
         trials.add(new BackupTrial());
+        trials.add(new AuditTrial());
         return trials;
     }
 }
