@@ -95,6 +95,10 @@ class ClientsCommandTest {
             assertEquals(0, run(as("v3app", last), "put /a 1 --user=root:roots").exitCode());
             await(cluster, "root", each -> each.prefixes().contains(new SeenClient.Prefix("/a", 1)));
 
+            try (var _ = new BackgroundCommand(as("idle", last), "watch /w/1 --user=root:roots")) {
+                await(cluster, "root", each -> each.watches() == 1);
+            }
+
             cluster.stop(last);
             try (var watch = new BackgroundCommand(cluster.env(), "clients --watch -o json")) {
                 Eventually.await("two reports", () -> watch.out().lines().count() > 2);

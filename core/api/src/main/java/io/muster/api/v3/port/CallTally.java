@@ -3,6 +3,7 @@ package io.muster.api.v3.port;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.muster.api.clients.Senders;
+import io.muster.api.v3.call.V3Method;
 import io.muster.grpc.v3.CampaignRequest;
 import io.muster.grpc.v3.DeleteRangeRequest;
 import io.muster.grpc.v3.LockRequest;
@@ -38,11 +39,12 @@ final class CallTally {
     }
 
     /// Call before the call is dispatched.
-    ///
-    /// @param mayLast whether it may stay open for any time
-    void begin(boolean mayLast) {
-        lasting = mayLast;
-        remote.onIdentified(this::identified);
+    void begin(V3Method<?, ?> method) {
+        lasting = PortCalls.mayWait(method);
+        // Anybody may open a watch stream. Its user is known by its first response.
+        if (!(method.request() instanceof WatchRequest)) {
+            remote.onIdentified(this::identified);
+        }
     }
 
     // A stream delivers its next message only after the call has been admitted.

@@ -90,7 +90,7 @@ public final class PortCalls {
             V3Method.Unary<Q, A> method, Q request, RemoteClient client) {
         CompletableFuture<Result<V3Reply<A>>> result = new CompletableFuture<>();
         OpenUnary<A> call = new OpenUnary<>(meters.of(method), client, result);
-        if (call.begin(mayWait(method))) {
+        if (call.begin(method)) {
             call.counters.received(request);
             call.tally.received(request);
             String type = durations.typeOf(method, request);
@@ -123,7 +123,7 @@ public final class PortCalls {
     public <Q extends Message, A extends Message> V3Requests<Q> open(
             V3Method.Streaming<Q, A> method, V3Responses<A> responses, RemoteClient client) {
         OpenStream<Q, A> call = new OpenStream<>(meters.of(method), client, responses, audit.open(method, client));
-        if (call.begin(true)) {
+        if (call.begin(method)) {
             call.requests = dispatcher.open(method, call, client);
         }
         return call;
@@ -179,8 +179,8 @@ public final class PortCalls {
         }
 
         /// False if the port is stopping; the call has failed then.
-        final boolean begin(boolean lasting) {
-            tally.begin(lasting);
+        final boolean begin(V3Method<?, ?> method) {
+            tally.begin(method);
             long begun = counters.started(client.apiVersion());
             open.add(this);
             var _ = client.ended().thenRun(() -> {
