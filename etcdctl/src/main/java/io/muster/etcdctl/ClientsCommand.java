@@ -170,7 +170,8 @@ final class ClientsCommand {
     private static String explain(HttpResponse response) {
         return switch (response.status()) {
             case 401 ->
-                "insufficient credentials; give --user with the root role, a certificate of such a user, or --cluster-secret-file";
+                "insufficient credentials; give --user with the root role (of v2, if both APIs have authentication),"
+                        + " a certificate of such a user, or --cluster-secret-file";
             case 404 -> "this server keeps no list of clients; it needs a release of Muster after 0.3.0";
             default ->
                 MessageJson.read(response.body())

@@ -52,7 +52,7 @@ final class Router {
             line = Arguments.leading(GlobalOptions.FLAGS, args);
         } catch (BadFlag e) {
             if (SecretVerbs.GROUPS.contains(v3Program().firstWord(args))) {
-                return SecretVerbs.target(List.of(), args, env, terminal);
+                return SecretVerbs.target(List.of(), exact(args), env, terminal);
             }
             return isV3(e) ? v3() : incorrectUsage(e, Help.program(), "-timeout");
         }
@@ -66,13 +66,17 @@ final class Router {
         return switch (words.getFirst()) {
             case "help", "h" -> help(words.subList(1, words.size()));
             case "audit", "cert", "clients", "limit", "reserved", "secret" ->
-                SecretVerbs.target(args.subList(0, args.size() - words.size()), words, env, terminal);
+                SecretVerbs.target(args.subList(0, args.size() - words.size()), exact(words), env, terminal);
             default -> verb(line, words, VerbTable.ALL, "");
         };
     }
 
     private Target v3() throws CommandFailure {
-        return new Target.V3(v3Program(), new V3Host(env, terminal, ownsProcess).exact(args));
+        return new Target.V3(v3Program(), exact(args));
+    }
+
+    private List<String> exact(List<String> lastArgs) throws CommandFailure {
+        return new V3Host(env, terminal, ownsProcess).exact(lastArgs);
     }
 
     private V3Program v3Program() {

@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.TestJvm;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -71,6 +73,22 @@ class AuditCommandTest {
                 Searched member b from 2030-01-31T14:00:03Z to 2030-01-31T14:00:06Z.
                 Each member logs only the requests that it received, so search the files of all members.
                 """, run.err());
+    }
+
+    @Test
+    void findsAKeyThatIsNotUtf8() throws IOException, InterruptedException {
+        Path file = Files.writeString(
+                root.resolve("binary.log"),
+                line("a", 1, 1, "ann", "KV/Put", "'keys':[{'action':'put','key':'?','keyBase64':'/w=='}]"));
+        // Java cannot pass such an argument.
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" \"$(printf '\\377')\"", "sh"));
+        command.addAll(TestJvm.command(Etcdctl.class, "audit", file.toString(), "--key"));
+
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertEquals(0, process.waitFor(), output);
+        assertTrue(output.contains("KV/Put"), output);
     }
 
     @Test

@@ -136,7 +136,9 @@ public final class LimitVerbs {
 
     private static String explain(HttpResponse response) {
         return switch (response.status()) {
-            case 401 -> "only root manages request limits; give --user with a user that has the root role";
+            case 401 ->
+                "only root manages request limits; give --user with a user that has the root role"
+                        + " (of v2, if both APIs have authentication)";
             case 404 -> "it has no request limits; upgrade all members to Muster 0.4 or later";
             case 501 -> "it is a read-only proxy; give --endpoints a member or a writable proxy";
             default ->
