@@ -80,7 +80,7 @@ class SnapshotCodecTest {
     @Test
     void somethingElseIsRefusedByName() {
         var e = assertThrows(MalformedBytesException.class, () -> SnapshotCodec.decode(new byte[] {123, 34}));
-        assertEquals("snapshot has format 123, this build reads 9: use the build that wrote it", e.getMessage());
+        assertEquals("snapshot has format 123, this build reads 10: use the build that wrote it", e.getMessage());
     }
 
     @Test
