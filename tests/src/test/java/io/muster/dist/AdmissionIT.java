@@ -73,6 +73,7 @@ class AdmissionIT extends AdmissionFixture {
                 // Whoever reaches the peer port can also open a link as a member; peer certificates protect both.
                 Set.of(
                         "client /log-in",
+                        "client /clients/log-in",
                         "discovery /new",
                         "discovery /new/{id}",
                         "peer /muster/side",
