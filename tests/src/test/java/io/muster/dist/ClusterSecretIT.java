@@ -164,9 +164,10 @@ class ClusterSecretIT extends OnSystemdMachines {
         secrets.forEach(secret -> assertFalse(shown.contains(secret), shown));
         String search = "grep -rlsF -D skip -e " + String.join(" -e ", secrets);
 
+        // After a rotation, the member keeps a private copy for the case that the old file returns.
         assertEquals(
-                "/var/lib/muster-secret/cluster-secret",
-                machine.shell(search + " /var/lib/etcd2 /var/lib/muster* /var/log"));
+                "/var/lib/muster-secret/cluster-secret\n/var/lib/muster-secret/cluster-secret.current",
+                machine.shell(search + " /var/lib/etcd2 /var/lib/muster* /var/log | sort"));
         // Last, because the journal records the arguments of runuser.
         assertEquals(
                 "",
