@@ -316,21 +316,40 @@ class V3AuthServiceTest {
         }
     }
 
-    // etcd's 12385
     @Test
-    void watchStreamWhoseTokenHasExpiredEndsAtTheNextWatch() throws StartFailure {
-        WatchRequest create = request(WatchRequest.class, "create_request { key: 'quiet' }");
+    void expiredTokenRefusesOnlyTheNewWatch() throws StartFailure {
         TestClient admin = login(client("--auth-token-ttl=3600"), "root", "pw");
-        try (var watch = admin.open(WatchRequest.class, WatchResponse.class)) {
+        assertRefusesOnlyTheNewWatch(
+                admin,
+                () -> ahead = Duration.ofHours(2),
+                "rpc error: code = Unauthenticated desc = etcdserver: invalid auth token");
+    }
+
+    @Test
+    void outdatedJwtRefusesOnlyTheNewWatch(@TempDir Path dir) throws IOException, StartFailure {
+        Path secret = Files.writeString(dir.resolve("secret"), "shared");
+        TestClient admin = login(client("--auth-token=jwt,sign-method=HS256,ttl=1h,priv-key=" + secret), "root", "pw");
+        assertRefusesOnlyTheNewWatch(
+                admin,
+                () -> addUser(root, "newcomer"),
+                "rpc error: code = InvalidArgument desc = etcdserver: revision of auth store is old");
+    }
+
+    private static void assertRefusesOnlyTheNewWatch(TestClient client, Runnable outdateToken, String reason) {
+        WatchRequest create = request(WatchRequest.class, "create_request { key: 'quiet' }");
+        try (var watch = client.open(WatchRequest.class, WatchResponse.class)) {
             watch.request(create);
             assertFalse(watch.next().getCanceled());
-            ahead = Duration.ofHours(2);
+            outdateToken.run();
+
             watch.request(create);
-            AuthCalls.assertMustResume(watch, INVALID_TOKEN);
-        }
-        try (var watch = admin.open(WatchRequest.class, WatchResponse.class)) {
-            watch.request(create);
-            assertTrue(watch.next().getCancelReason().endsWith(INVALID_TOKEN.text()));
+            assertEquals(
+                    request(
+                            WatchResponse.class,
+                            "watch_id: -1 created: true canceled: true cancel_reason: '" + reason + "'"),
+                    watch.next().toBuilder().clearHeader().build());
+            long revision = root.put("quiet", "1");
+            assertEquals(revision, watch.next().getEvents(0).getKv().getModRevision());
         }
     }
 

@@ -110,14 +110,12 @@ final class WatchSession {
         if (error.code() == V3Error.Code.UNAVAILABLE) {
             // Clients retry a stream, but not a refused watch.
             fail(error);
-        } else if (!error.equals(V3Error.INVALID_TOKEN) && !error.equals(V3Error.AUTH_OLD_REVISION)) {
-            refuse(reason(error));
-        } else if (watches.isEmpty()) {
-            // jetcd does not log in again after the other error.
+        } else if (error.equals(V3Error.AUTH_OLD_REVISION) && watches.isEmpty()) {
+            // jetcd has a stream for each watch, and logs in again only after this error.
             refuse(reason(V3Error.INVALID_TOKEN));
         } else {
-            // A stream cannot get a new token, and Go's client keeps it for as long as it has watches.
-            demandNewStream(error);
+            // The stream continues, as in etcd. Python's and Node's clients would lose their other watches with it.
+            refuse(reason(error));
         }
     }
 
