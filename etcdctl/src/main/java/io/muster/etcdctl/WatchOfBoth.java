@@ -3,8 +3,8 @@ package io.muster.etcdctl;
 import io.muster.client.Cluster;
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
+import io.muster.etcdctl.v3.FirstChange;
 import io.muster.etcdctl.v3.Invocation;
-import io.muster.etcdctl.v3.WatchCommand;
 import io.muster.keyspace.WatchRequest;
 import io.muster.keyspace.wire.ApiUse.Fact;
 import java.util.List;
@@ -27,6 +27,8 @@ final class WatchOfBoth {
 
         record V3Event(long revision) implements Outcome {}
 
+        record V3Failure(String reason) implements Outcome {}
+
         record Failure(CommandFailure cause) implements Outcome {}
     }
 
@@ -43,6 +45,14 @@ final class WatchOfBoth {
         Outcome first;
         try (var _ = new InterruptExit(output.terminal())) {
             first = outcomes.take();
+            if (first instanceof Outcome.V3Failure(String reason)) {
+                // It is no error, because a v2 script needs no access to v3.
+                output.terminal()
+                        .printError("Warning: watching only the v2 key, because the v3 watch failed: " + reason
+                                + "\nSet ETCDCTL_API=3 for the v3 key, with --user if it needs one, or ETCDCTL_API=2"
+                                + " for the v2 key.");
+                first = outcomes.take();
+            }
         } finally {
             threads.forEach(Thread::interrupt);
         }
@@ -82,11 +92,16 @@ final class WatchOfBoth {
                 pause = Math.min(pause * 5 / 4, LONGEST_PAUSE_MILLIS);
             }
             try (Invocation run = v3.open("watch")) {
-                WatchCommand.firstChange(run, atStart.use().has(Fact.V3_KEYS) ? 0 : FIRST_REVISION)
-                        .ifPresent(revision -> outcomes.add(new Outcome.V3Event(revision)));
+                long from = atStart.use().has(Fact.V3_KEYS) ? 0 : FIRST_REVISION;
+                outcomes.add(new Outcome.V3Event(FirstChange.await(run, from)));
             }
-        } catch (CommandFailure | InterruptedException e) {
-            // The v2 watch has ended, or remains the only one.
+        } catch (CommandFailure e) {
+            outcomes.add(new Outcome.V3Failure(e.lines().replaceFirst("^Error: +", "")));
+        } catch (InterruptedException e) {
+            // The v2 watch has ended.
+        } catch (RuntimeException e) {
+            outcomes.add(new Outcome.V3Failure(e.toString()));
+            throw e;
         }
     }
 }

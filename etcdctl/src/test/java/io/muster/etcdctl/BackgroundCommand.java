@@ -35,6 +35,10 @@ final class BackgroundCommand implements AutoCloseable {
         Eventually.await(part, () -> out().contains(part));
     }
 
+    void awaitError(String part) {
+        Eventually.await(part, () -> err.toString(StandardCharsets.UTF_8).contains(part));
+    }
+
     CommandLine end() throws Exception {
         int code = exitCode.get(2, TimeUnit.MINUTES);
         return new CommandLine(code, out(), err.toString(StandardCharsets.UTF_8));

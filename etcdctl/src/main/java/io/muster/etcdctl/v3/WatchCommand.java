@@ -11,7 +11,6 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -21,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// `watch`, also with a program to run for each event, and with watches read from standard input.
-public final class WatchCommand {
+final class WatchCommand {
     private final Invocation run;
     private final Printer out;
     private final List<String> fromVariables;
@@ -51,23 +50,6 @@ public final class WatchCommand {
             command.follow(watcher, order.program(), () -> {});
         }
         throw Invocation.failure(Invocation.INTERRUPTED, "watch is canceled by the server");
-    }
-
-    /// Waits for a change of the key in the first argument, and returns its revision; empty if the watch fails.
-    ///
-    /// @param from the first revision of interest; 0 for the next one
-    public static OptionalLong firstChange(Invocation run, long from) throws CommandFailure, InterruptedException {
-        var request = WatchCreateRequest.newBuilder().setKey(run.bytes(0)).setStartRevision(from);
-        try (Watcher watcher = new Watcher(run, request.build())) {
-            for (WatchResponse next = watcher.next(); !next.getCanceled(); next = watcher.next()) {
-                if (next.getEventsCount() > 0) {
-                    return OptionalLong.of(next.getEvents(0).getKv().getModRevision());
-                }
-            }
-            return OptionalLong.empty();
-        } catch (CallFailure e) {
-            return OptionalLong.empty();
-        }
     }
 
     private Order order(Arguments line, List<String> typed) throws CommandFailure {

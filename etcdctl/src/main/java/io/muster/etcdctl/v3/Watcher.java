@@ -27,7 +27,8 @@ final class Watcher implements AutoCloseable {
     }
 
     /// Waits for the watch to be created, for events, for a progress notification or for its cancellation. Like
-    /// etcdctl, it waits for unreachable members without limit, but not for a leader.
+    /// etcdctl, it waits for unreachable members without limit, but not for a leader. A call after a failure
+    /// resumes the watch.
     WatchResponse next() throws CallFailure, InterruptedException {
         while (true) {
             try {
@@ -37,6 +38,7 @@ final class Watcher implements AutoCloseable {
                     return response;
                 }
             } catch (CallFailure e) {
+                close();
                 endure(e);
             }
             close();
