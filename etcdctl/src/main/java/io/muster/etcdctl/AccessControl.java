@@ -6,12 +6,15 @@ import io.muster.client.ExitCode;
 import io.muster.client.HttpRequest;
 import io.muster.common.bytes.JsonWriter;
 import io.muster.keyspace.wire.AccessJson;
+import io.muster.keyspace.wire.ApiUse;
 import io.muster.keyspace.wire.V2Request;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// The `user`, `role` and `auth` commands, over `/v2/auth`.
-record AccessControl(AdminClient api, Terminal terminal) {
+///
+/// @param inBoth whether to ask for new users and roles, and for authentication, in v3 too
+record AccessControl(AdminClient api, Terminal terminal, boolean inBoth) {
     private static final String USERS = "/v2/auth/users";
     private static final String ROLES = "/v2/auth/roles";
 
@@ -35,7 +38,7 @@ record AccessControl(AdminClient api, Terminal terminal) {
         if (api.exists(user(name))) {
             throw new CommandFailure(ExitCode.BAD_ARGUMENTS, "User " + name + " already exists");
         }
-        api.ask(withPassword(new Credentials(name, colon < 0 ? newPassword() : pair.substring(colon + 1))));
+        api.ask(shared(withPassword(new Credentials(name, colon < 0 ? newPassword() : pair.substring(colon + 1)))));
         terminal.printLine("User " + name + " created");
     }
 
@@ -80,7 +83,7 @@ record AccessControl(AdminClient api, Terminal terminal) {
         }
         JsonWriter json = new JsonWriter().open().member("role", name);
         permissions(json, "permissions", List.of(), List.of());
-        api.ask(HttpRequest.json("PUT", role(name), json.close().toByteArray()));
+        api.ask(shared(HttpRequest.json("PUT", role(name), json.close().toByteArray())));
         terminal.printLine("Role " + name + " created");
     }
 
@@ -98,7 +101,11 @@ record AccessControl(AdminClient api, Terminal terminal) {
     }
 
     void setEnabled(boolean enabled) throws CommandFailure {
-        api.ask(enabled ? HttpRequest.put("/v2/auth/enable") : HttpRequest.delete("/v2/auth/enable"));
+        api.ask(enabled ? shared(HttpRequest.put("/v2/auth/enable")) : HttpRequest.delete("/v2/auth/enable"));
+    }
+
+    private HttpRequest shared(HttpRequest request) {
+        return inBoth ? request.to(request.target() + "?" + ApiUse.IN_BOTH) : request;
     }
 
     private String newPassword() throws CommandFailure {

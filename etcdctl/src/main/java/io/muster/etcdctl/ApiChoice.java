@@ -59,6 +59,9 @@ record ApiChoice(Subcommand command, V3Line v3) {
 
     // For a key that neither API has, v3 reports success. That would mislead a v2 script.
     private boolean getsV3(Read read, ApiProbe probe) throws CommandFailure, InterruptedException {
+        if (probe.use().isAtLeast3(0) && !probe.use().usesV2()) {
+            return true;
+        }
         if (probe.inV2(read, false) != Lookup.MISSING) {
             return false;
         }
@@ -86,7 +89,9 @@ record ApiChoice(Subcommand command, V3Line v3) {
                     : use.has(Fact.V3_AUTH) && !use.has(Fact.V2_AUTH);
         }
         // In v2, this role is built in.
-        if (command instanceof AccessSubcommand.AddRole role && role.name().equals("root") && !use.usesV2()) {
+        if (command instanceof AccessSubcommand.AddRole role
+                && role.name().equals("root")
+                && (!use.usesV2() || use.has(Fact.UNDECIDED))) {
             return true;
         }
         return use.has(Fact.V3_USERS) && !use.has(Fact.V2_USERS);

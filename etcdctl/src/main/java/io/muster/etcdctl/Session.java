@@ -9,6 +9,8 @@ import io.muster.client.socket.HttpResponse;
 import io.muster.common.net.Deadline;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.keyspace.WatchRequest;
+import io.muster.keyspace.wire.ApiUse;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The run of one command against one cluster.
@@ -18,6 +20,8 @@ final class Session {
     private final Cluster cluster;
     private final boolean ownsProcess;
     private final @Nullable V3Line v3;
+    // Empty if the line is for v2 whatever the cluster has.
+    private Optional<ApiUse> use = Optional.empty();
 
     /// @param ownsProcess false when the command runs inside another program
     /// @param v3 null if the user has chosen v2, or v3 lacks the command
@@ -55,10 +59,14 @@ final class Session {
             return new Target.V3Form(v3, subcommand, probe.demandsV3());
         }
         sync(members);
+        use = probe.isExact() ? Optional.of(probe.use()) : Optional.empty();
         return choice.v2OrBoth(this, probe);
     }
 
     ExitCode performAsV2(Subcommand subcommand) throws CommandFailure, InterruptedException {
+        if (subcommand instanceof Subcommand.Get && use.isPresent()) {
+            return OtherApi.get(subcommand, this, use.get());
+        }
         return v3 != null && OtherApi.concerns(subcommand)
                 ? new OtherApi(terminal, v3, cluster).perform(subcommand, this)
                 : subcommand.perform(this);
@@ -165,7 +173,9 @@ final class Session {
     AccessControl access() {
         boolean onlyV2 = v3 == null || v3.hasV2Option();
         return new AccessControl(
-                new AdminClient(onlyV2 ? cluster : cluster.waitingAtLeast(ApiProbe.V3_TIMEOUT)), terminal);
+                new AdminClient(onlyV2 ? cluster : cluster.waitingAtLeast(ApiProbe.V3_TIMEOUT)),
+                terminal,
+                use.isPresent() && use.get().has(ApiUse.Fact.UNDECIDED));
     }
 
     ExitCode doctor(boolean strict) throws CommandFailure, InterruptedException {

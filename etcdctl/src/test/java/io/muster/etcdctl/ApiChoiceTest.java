@@ -74,6 +74,16 @@ class ApiChoiceTest {
     }
 
     @Test
+    void missingKeyIsNoErrorWhereOnlyV3IsMeant() throws Exception {
+        start();
+        assertEquals(4, run("get nowhere").exitCode());
+        ok("put other 1");
+        assertEquals(new CommandLine(0, "", ""), run("get nowhere"));
+        ok(V2 + "set /old 1");
+        assertEquals(4, run("get nowhere").exitCode());
+    }
+
+    @Test
     void everyLineIsV3WithoutTheV2Api() throws Exception {
         start(ETCD_2, "--enable-v2=false");
         assertEquals("", ok("get nowhere"));
@@ -196,9 +206,10 @@ class ApiChoiceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void keyThatNeitherApiHasIsAnErrorBelowVersion36(boolean gateway) throws Exception {
+    void keyThatNeitherApiHasIsAnErrorWhileV2IsInUse(boolean gateway) throws Exception {
         start("--compat=3.5", "--enable-grpc-gateway=" + gateway);
         ok("put a b");
+        ok(V2 + "set /other 1");
 
         assertEquals(4, run("get /flag").exitCode());
         assertEquals("a\nb\n", ok("get a"));

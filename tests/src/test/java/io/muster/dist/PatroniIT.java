@@ -41,7 +41,7 @@ class PatroniIT {
         Prerequisites.root();
         Prerequisites.program("patroni", "patroni");
         Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-xr-x"));
-        List<String> server = List.of(Image.current().program("etcd").toString(), "--compat=3.5");
+        List<String> server = List.of(Image.current().program("etcd").toString());
         try (StaticCluster members = StaticCluster.start(server, data.resolve("members"), 3);
                 PatroniNode v3Primary = new PatroniNode(data, "etcd3", hosts(members), 1);
                 PatroniNode v2Primary = new PatroniNode(data, "etcd", hosts(members), 1)) {

@@ -2,12 +2,13 @@ package io.muster.api;
 
 /// How a member behaves toward clients at present: the cluster's mode, with the overrides of its own flags.
 ///
-/// @param version what `/version`, `/health`, `Status` and the metrics follow
+/// @param version what `/version`, `Status` and the metrics follow
 /// @param v2Syntax how v2 requests are parsed and answered
 /// @param publicMemberList whether `MemberList` needs no credentials
-public record Emulation(Dialect version, Dialect v2Syntax, V2Api v2, boolean publicMemberList) {
-    /// The behaviour of a new member without flags.
-    public static final Emulation DEFAULT = new Emulation(Dialect.V2_3, Dialect.V2_3, V2Api.UNTIL_V3_AUTH, true);
+/// @param dual whether it reports etcd 3, but keeps all that scripts for etcd 2 rely on
+public record Emulation(Dialect version, Dialect v2Syntax, V2Api v2, boolean publicMemberList, boolean dual) {
+    /// The behaviour of etcd 2.3.
+    public static final Emulation DEFAULT = new Emulation(Dialect.V2_3, Dialect.V2_3, V2Api.UNTIL_V3_AUTH, true, false);
 
     /// Whether the v2 API is served.
     public enum V2Api {
@@ -15,6 +16,11 @@ public record Emulation(Dialect version, Dialect v2Syntax, V2Api v2, boolean pub
         /// Served, unless v3 authentication is enabled and the API has never been used.
         UNTIL_V3_AUTH,
         CLOSED
+    }
+
+    /// The version that the body of `/health` and the choices of `etcdctl` follow.
+    public Dialect scriptVersion() {
+        return dual ? Dialect.V2_3 : version;
     }
 
     /// The version that the v3 API follows, which etcd 2 did not have.

@@ -15,6 +15,7 @@ import io.muster.http.crypto.NativeProvider;
 import io.muster.http.server.ClientSockets;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.StartProgress;
+import io.muster.keyspace.server.config.Etcd2Signs;
 import io.muster.keyspace.server.config.Invocation;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.start.ResumedMember;
@@ -31,7 +32,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.security.Security;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -313,11 +316,17 @@ public final class KeyspaceServer implements RunningServer {
         return LoggerFactory.getLogger(KeyspaceServer.class);
     }
 
+    private static Map<String, String> environment() {
+        Map<String, String> variables = new HashMap<>(System.getenv());
+        variables.computeIfAbsent(Etcd2Signs.PROGRAM, _ -> System.getProperty("muster.program"));
+        return variables;
+    }
+
     private static int run(List<String> args) {
         // The log may be redirected; the reason for a failed start is not.
         PrintStream stderr = System.err;
         try {
-            return switch (Invocation.of(args, System.getenv())) {
+            return switch (Invocation.of(args, environment())) {
                 case Invocation.Print print -> {
                     System.out.print(print.text());
                     yield 0;

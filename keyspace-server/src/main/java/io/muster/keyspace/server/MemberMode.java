@@ -28,6 +28,8 @@ final class MemberMode implements Supplier<Emulation> {
     private static final Logger LOG = LoggerFactory.getLogger(MemberMode.class);
     private static final Duration TICK = Duration.ofMillis(50);
     private static final int TICKS_PER_RETRY = 40;
+    // The other members may be able to propose their mode only now that this one has arrived.
+    private static final int TICKS_FOR_PROPOSALS = 100;
 
     private final ServerConfig config;
     private final TlsFollower rules;
@@ -36,6 +38,7 @@ final class MemberMode implements Supplier<Emulation> {
     private Optional<JobStatus> saving = Optional.empty();
     private volatile boolean unsaved;
     private long failedTicks;
+    private long lateTicks;
     private final AtomicBoolean busy = new AtomicBoolean();
     private volatile ClusterMode own;
     private volatile ClusterMode logged = ClusterMode.UNSET;
@@ -87,23 +90,26 @@ final class MemberMode implements Supplier<Emulation> {
         meters = new VersionMeters(registry)::show;
         meters.accept(emulation.version());
         saving = Optional.of(member.conditions().add(BackgroundJob.DATA_FILES));
-        adopt(member.cluster().mode());
+        adopt(member.cluster().mode(), false);
         member.repeat(() -> tick(member), TICK);
     }
 
     private void tick(Member member) {
         ClusterRecord cluster = member.cluster();
         boolean retries = unsaved && ++failedTicks % TICKS_PER_RETRY == 0;
-        if ((retries || !cluster.mode().equals(logged)) && busy.compareAndSet(false, true)) {
+        // An initial member may first start when its cluster is years old.
+        boolean late = member.missedBootstrap() && !own.equals(late(cluster.mode()));
+        boolean yields = late && member.hasCaughtUp() && ++lateTicks > TICKS_FOR_PROPOSALS;
+        if ((retries || yields || !cluster.mode().equals(logged)) && busy.compareAndSet(false, true)) {
             // The Raft engine's thread must not wait for the disk.
             Thread.startVirtualThread(() -> {
                 try {
-                    adopt(cluster.mode());
+                    adopt(member.cluster().mode(), yields);
                 } finally {
                     busy.set(false);
                 }
             });
-        } else if (isNews(cluster) && member.status().leaderId() != 0 && busy.compareAndSet(false, true)) {
+        } else if (!late && isNews(cluster) && member.status().leaderId() != 0 && busy.compareAndSet(false, true)) {
             var _ = member.propose(own).whenComplete((_, _) -> busy.set(false));
         }
     }
@@ -116,8 +122,14 @@ final class MemberMode implements Supplier<Emulation> {
                 && !(mode.equals(ClusterMode.UNSET) && own.equals(ClusterMode.DEFAULT));
     }
 
-    private synchronized void adopt(ClusterMode ofLog) {
-        ClusterMode merged = own.merge(ofLog);
+    // Such a member has the rules of a dual cluster only if the log has them.
+    private ClusterMode late(ClusterMode ofLog) {
+        ClusterMode chosen = own.withoutDualRules();
+        return chosen.equals(own) ? own : chosen.merge(ofLog);
+    }
+
+    private synchronized void adopt(ClusterMode ofLog, boolean yields) {
+        ClusterMode merged = (yields ? late(ofLog) : own).merge(ofLog);
         if (!migrated && !merged.equals(own)) {
             own = merged;
             rules.follow(merged);
@@ -152,15 +164,12 @@ final class MemberMode implements Supplier<Emulation> {
     }
 
     private void explain() {
-        String reason = ModeRules.reason(own);
-        if (config.emulation().compat().isEmpty() && emulation.version().isEtcd3()) {
-            LOG.info("emulating etcd {}, because {}; --compat overrides this", emulation.version(), reason);
-        }
+        LOG.info("{}", ModeRules.describe(config, own));
         if (!migrated && config.clients().v2() && emulation.v2() == Emulation.V2Api.CLOSED) {
             LOG.warn(
                     "the v2 API and its console pages are off, because {} and had them off; set --enable-v2=true to"
                             + " serve them",
-                    reason);
+                    ModeRules.reason(own));
         }
     }
 }

@@ -43,12 +43,15 @@ final class ModeRules {
     /// The mode that an initial member asks for. Only explicit flags change the v2 API.
     static ClusterMode ofSettings(ServerConfig config) {
         Dialect version = config.emulation().version();
+        boolean mayBeEtcd3 = config.emulation().compat().isEmpty()
+                && config.emulation().etcd2Sign().isEmpty();
+        int leastTls = mayBeEtcd3 ? ClusterMode.DUAL_TLS : 0;
         if (!version.isEtcd3()) {
             return new ClusterMode(
                     ClusterMode.Source.SETTINGS,
-                    ClusterMode.DEFAULT.version(),
+                    mayBeEtcd3 ? ClusterMode.NO_SIGN : ClusterMode.DEFAULT.version(),
                     false,
-                    0,
+                    leastTls,
                     false,
                     config.clients().v2());
         }
@@ -57,7 +60,7 @@ final class ModeRules {
                 ClusterMode.Source.SETTINGS,
                 version.number(),
                 config.dialect().isEtcd3(),
-                tls.version(),
+                tls.caRequiresCertificate() ? tls.version() : leastTls,
                 tls.caRequiresCertificate(),
                 config.clients().v2());
     }
@@ -93,19 +96,42 @@ final class ModeRules {
     /// The behaviour of a member in a cluster with this mode.
     static Emulation apply(ServerConfig config, ClusterMode mode) {
         ModeSettings flags = config.emulation();
-        Dialect version = flags.compat().orElse(Dialect.nearest(mode.version()));
+        Dialect version = flags.compat().orElse(mode.isDual() ? Dialect.V3_5 : Dialect.nearest(mode.version()));
         return new Emulation(
                 version,
                 flags.compat().orElse(mode.etcd3Syntax() ? version : Dialect.V2_3),
                 v2Api(config, mode),
-                !flags.memberListAuth().orElse(version.isAtLeast(Dialect.V3_6)));
+                !flags.memberListAuth().orElse(version.isAtLeast(Dialect.V3_6)),
+                mode.isDual() && flags.compat().isEmpty());
     }
 
-    /// Why a cluster has a mode of etcd 3, for the log.
+    /// Why a cluster has the version of its mode, for the log.
     static String reason(ClusterMode mode) {
-        return mode.source() == ClusterMode.Source.DATA
-                ? "the cluster's data comes from etcd 3"
-                : "the cluster was created with settings of etcd 3";
+        if (mode.source() == ClusterMode.Source.DATA) {
+            return "the cluster's data comes from etcd 3";
+        }
+        if (mode.isDual()) {
+            return "the cluster was created without a sign of etcd 2 or etcd 3";
+        }
+        return Dialect.nearest(mode.version()).isEtcd3()
+                ? "the cluster was created with settings of etcd 3"
+                : "the cluster was created with a sign of etcd 2, from its data, or by a release before 0.4.0";
+    }
+
+    /// The log's line about a member's mode.
+    static String describe(ServerConfig config, ClusterMode mode) {
+        Emulation emulation = apply(config, mode);
+        String start = "emulating etcd " + emulation.version();
+        if (config.emulation().compat().isPresent()) {
+            return start + ", because --compat is set";
+        }
+        String sign = config.emulation()
+                .etcd2Sign()
+                .filter(_ -> !emulation.version().isEtcd3())
+                .map(text -> " (here, " + text + ")")
+                .orElse("");
+        return start + (emulation.dual() ? " with the v2 API of etcd 2.3" : "") + ", because " + reason(mode) + sign
+                + "; --compat overrides this";
     }
 
     private static Emulation.V2Api v2Api(ServerConfig config, ClusterMode mode) {

@@ -125,6 +125,13 @@ record ServerTlsSetup(
         if (peers != null) {
             peers.require(rules.peers());
         }
+        if (rules.peers().required() && !policy.peers().required()) {
+            try {
+                peerCertificateWarning(rules).ifPresent(log()::warn);
+            } catch (UnusableTls e) {
+                log().warn("cannot check the peer certificate: {}", e.line());
+            }
+        }
         rules.warnings().forEach(log()::warn);
         rules.addressCheckNotice().ifPresent(log()::info);
     }

@@ -26,7 +26,7 @@ record TlsCheck(Set<String> faults, Set<String> warnings) {
     static TlsCheck of(ServerConfig config) {
         TlsCheck check = new TlsCheck(new LinkedHashSet<>(), new LinkedHashSet<>());
         try {
-            check.run(config, TlsPolicy.of(config));
+            check.run(config, TlsPolicy.expected(config));
         } catch (UnusableDataDir e) {
             check.faults.add(String.valueOf(e.getMessage()));
         }

@@ -8,7 +8,9 @@ import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
 import io.muster.keyspace.server.config.TlsConfig;
+import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.offline.etcd.EtcdOrigin;
+import io.muster.storage.DataDir;
 import io.muster.storage.ModeFile;
 import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
@@ -37,6 +39,19 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
     ///
     /// @throws UnusableDataDir when the directory's version cannot be read
     static TlsPolicy of(ServerConfig config) {
+        return of(config, ClusterMode.UNSET);
+    }
+
+    /// Like [#of(ServerConfig)], and without data, the rules of the cluster that these settings would create.
+    static TlsPolicy expected(ServerConfig config) {
+        boolean bootstraps = !config.joining()
+                && config.mode() != ServerMode.PROXY
+                && !DataDir.isOurs(config.dataDir())
+                && !ClusterFile.isProxy(config.dataDir());
+        return of(config, bootstraps ? ModeRules.ofSettings(config) : ClusterMode.UNSET);
+    }
+
+    private static TlsPolicy of(ServerConfig config, ClusterMode ofNew) {
         TlsConfig tls = config.tls();
         // Without files the version is irrelevant, and finding it may read etcd's whole log.
         boolean hasFiles = Stream.of(tls.clients(), tls.peers()).anyMatch(each -> each.outgoing() != null);
@@ -50,7 +65,10 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
         }
         try {
             Optional<ClusterMode> former = ModeRules.ofFormerEtcd(config);
-            return own.atLeast(former.isPresent() ? former.get() : ModeFile.read(config.dataDir()));
+            return own.atLeast(
+                    former.isPresent()
+                            ? former.get()
+                            : ModeFile.read(config.dataDir()).merge(ofNew));
         } catch (IOException e) {
             // The member reports this, and takes the mode from its log.
             return own;
@@ -89,11 +107,15 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
         if (!isStricter || config.emulation().compat().isPresent()) {
             return this;
         }
+        boolean dual = mode.tlsVersion() == ClusterMode.DUAL_TLS && !mode.caRequiresCertificate();
+        if (dual && caRequiresCertificate) {
+            return this;
+        }
         return new TlsPolicy(
                 config,
                 Math.max(version, mode.tlsVersion()),
                 caRequiresCertificate || mode.caRequiresCertificate(),
-                ModeRules.reason(mode));
+                dual ? "an initial member had no sign of etcd 2" : ModeRules.reason(mode));
     }
 
     /// The peer URLs that this server listens on.
@@ -106,18 +128,21 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
     /// For a member's client URLs. As in etcd, a CA alone does not make CNs user names.
     ClientAuthentication clients() {
         TlsSettings settings = config.tls().clients();
-        return new ClientAuthentication(requiresCertificates(settings), settings.clientsShowCertificates(), false);
+        if (requiresCertificates(settings)) {
+            return new ClientAuthentication(true, settings.clientsShowCertificates(), false);
+        }
+        return hasDualRule(settings) ? ClientAuthentication.OPTIONAL : new ClientAuthentication(false, false, false);
     }
 
     /// For metrics URLs and a proxy's client URLs, where etcd also checks the client's address.
     ClientAuthentication metricsAndProxy() {
         ClientAuthentication clients = clients();
-        return new ClientAuthentication(
-                clients.required(), clients.namesUser(), clients.required() && checksAddresses());
+        return clients.required() ? new ClientAuthentication(true, clients.namesUser(), checksAddresses()) : clients;
     }
 
     ClientAuthentication peers() {
-        boolean required = requiresCertificates(config.tls().peers());
+        boolean required = requiresCertificates(config.tls().peers())
+                || hasDualRule(config.tls().peers());
         return new ClientAuthentication(
                 required, false, required && checksAddresses() && !config.tls().skipsPeerAddressCheck());
     }
@@ -139,7 +164,10 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
         List<String> warnings = new ArrayList<>();
         caAlone(config.tls().clients(), config.addresses().listenOutside(), "").ifPresent(warnings::add);
         caAlone(config.tls().peers(), peerUrls(), "peer-").ifPresent(warnings::add);
-        if (version == UNKNOWN && config.tls().secret().isEmpty() && peers().required() && isSecure(peerUrls())) {
+        if ((version == UNKNOWN || version == ClusterMode.DUAL_TLS)
+                && config.tls().secret().isEmpty()
+                && peers().required()
+                && isSecure(peerUrls())) {
             warnings.add(
                     "a peer's address is not matched against its certificate, as in etcd 2.3; --compat=3.4 enables this check");
         }
@@ -173,9 +201,14 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
             return Optional.empty();
         }
         String flags = "--" + prefix + "trusted-ca-file without --" + prefix + "client-cert-auth ";
-        if (requiresCertificates(settings)) {
+        if (requiresCertificates(settings) || (hasDualRule(settings) && !prefix.isEmpty())) {
             return Optional.of(flags + "requires client certificates, as in etcd 3.4 and later, because " + reason
                     + "; --compat=2.3 accepts connections without one");
+        }
+        if (hasDualRule(settings)) {
+            return Optional.of(flags + "accepts connections without a certificate for v2 keys, as in etcd 2.3. v3,"
+                    + " snapshots and membership changes require one, because " + reason
+                    + ". Set --client-cert-auth to always require one, or --compat=2.3 to never");
         }
         return Optional.of(flags + "accepts connections without a certificate, because "
                 + (settings.selfSigned() ? "--" + prefix + "auto-tls is set" : reason)
@@ -190,6 +223,10 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
     private boolean requiresCertificates(TlsSettings settings) {
         boolean implied = settings.rules().restrictsCertificates() || (caRequiresCertificate && !settings.selfSigned());
         return settings.clientsShowCertificates() || (implied && hasCa(settings));
+    }
+
+    private boolean hasDualRule(TlsSettings settings) {
+        return version == ClusterMode.DUAL_TLS && hasCa(settings) && !settings.selfSigned();
     }
 
     private static boolean hasCa(TlsSettings settings) {

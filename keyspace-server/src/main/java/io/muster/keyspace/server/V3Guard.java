@@ -1,6 +1,7 @@
 package io.muster.keyspace.server;
 
 import io.muster.api.Emulation;
+import io.muster.api.both.V2Use;
 import io.muster.api.v2.V2Switch;
 import io.muster.api.v3.call.V3Policy;
 import io.muster.common.cluster.Feature;
@@ -49,8 +50,7 @@ record V3Guard(ServerConfig config, Consumer<String> warnings) implements Consum
 
     // Before v3, --enable-v2=false kept clients from the data and the membership of an unprotected cluster.
     private static Optional<String> closedPort(MemberStores member) {
-        boolean wasClosed =
-                !member.v3InUse().isDone() && !member.access().enabled() && V2Switch.hasKeys(member.survey());
+        boolean wasClosed = !member.v3InUse().isDone() && !member.access().enabled() && V2Use.hasKeys(member.survey());
         return wasClosed
                 ? Optional.of(
                         "the v3 API is closed: this member has --enable-v2=false, and its cluster has only v2 data and no"

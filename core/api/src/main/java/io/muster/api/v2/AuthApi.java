@@ -2,6 +2,7 @@ package io.muster.api.v2;
 
 import io.javalin.http.Context;
 import io.muster.api.Passwords;
+import io.muster.api.both.CopiesInV3;
 import io.muster.api.keys.LargeResponse;
 import io.muster.common.admission.Audience;
 import io.muster.common.admission.Body;
@@ -9,6 +10,7 @@ import io.muster.common.admission.Route;
 import io.muster.common.bytes.ByteSink;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.Routes;
+import io.muster.http.tls.Uncertified;
 import io.muster.keyspace.AccessOutcome;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Event;
@@ -24,12 +26,14 @@ import io.muster.keyspace.access.User;
 import io.muster.keyspace.wire.AccessAnswerJson;
 import io.muster.keyspace.wire.AccessRequestJson;
 import io.muster.keyspace.wire.AccessRequestJson.UserRequest;
+import io.muster.keyspace.wire.ApiUse;
 import io.muster.keyspace.wire.MalformedBytesException;
 import io.muster.member.MemberView;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /// The API of users, roles and the switch of access control: `/v2/auth`. The form of a request is checked
 /// here. The log decides whether the change is allowed. Source: `auth_api.md` of etcd 2.3; the order of the
@@ -40,8 +44,11 @@ final class AuthApi {
 
     private final MemberView member;
     private final Passwords passwords;
+    private final BooleanSupplier dual;
 
-    AuthApi(MemberView member, Passwords passwords) {
+    /// @param dual whether the cluster is dual, and this member serves v3
+    AuthApi(MemberView member, Passwords passwords, BooleanSupplier dual) {
+        this.dual = dual;
         this.member = member;
         this.passwords = passwords;
     }
@@ -183,7 +190,15 @@ final class AuthApi {
     }
 
     private CompletableFuture<CommandOutcome> propose(Exchange exchange, AccessChange change) {
-        return new AdminChange(member, exchange).propose(() -> member.change(change));
+        return new AdminChange(member, exchange).propose(() -> {
+            boolean inBoth = dual.getAsBoolean()
+                    && ApiUse.IN_BOTH.equals(exchange.request().getHttpURI().getQuery())
+                    && Uncertified.refusal(exchange.request()).isEmpty();
+            // A member that serves only v2 must not load v3.
+            return inBoth || member.v3InUse().isDone()
+                    ? new CopiesInV3(member, dual.getAsBoolean()).change(change, inBoth)
+                    : member.change(change);
+        });
     }
 
     private static void answer(Context context, CommandOutcome outcome) {

@@ -107,8 +107,7 @@ public final class ClientApi implements AutoCloseable {
         this.v3 = new V3Port(v3, usage, limits.throttle, meters);
         QuorumProbe quorum = new QuorumProbe(member, this.v3::loaded);
         HealthMeters health = new HealthMeters(meters);
-        this.status =
-                new StatusApi(member, quorum, health, () -> emulation.get().version());
+        this.status = new StatusApi(member, quorum, health, emulation);
         this.probes = new ProbesApi(quorum, health);
         this.monitoring = new MonitoringApi(member, authenticator, clock, meters);
         this.settings = settings;
@@ -227,6 +226,7 @@ public final class ClientApi implements AutoCloseable {
                 settings,
                 v2,
                 () -> v3.settings().enabled() && member.v3InUse().isDone(),
+                new CertificateGuard(member),
                 limits,
                 v3.clients(),
                 audit)));
@@ -260,7 +260,11 @@ public final class ClientApi implements AutoCloseable {
         new DoctorApi(member).addTo(routes);
         new ClientsApi(clients).addTo(routes);
         new SnapshotApi(member, origin).addTo(routes);
-        new AuthApi(member, passwords).addTo(routes);
+        new AuthApi(
+                        member,
+                        passwords,
+                        () -> emulation.get().dual() && v3.settings().enabled())
+                .addTo(routes);
         if (dialect.hasFirstPaths()) {
             new V04PathsApi(member, dialect).addTo(routes);
         }

@@ -3,6 +3,7 @@ package io.muster.api.v2;
 import io.muster.api.clients.ClientTracker;
 import io.muster.api.keys.ClientSettings;
 import io.muster.common.admission.Audience;
+import io.muster.common.bytes.JsonWriter;
 import io.muster.http.server.EntryHandler;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.PlainText;
@@ -13,7 +14,9 @@ import io.muster.http.server.RouteHandler;
 import io.muster.http.server.Routes;
 import io.muster.http.tls.RequestCertificates;
 import io.muster.http.tls.RevocationsUnknown;
+import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
@@ -26,6 +29,7 @@ final class RequestDispatcher extends EntryHandler {
 
     private final V2Switch v2;
     private final BooleanSupplier hasV3Data;
+    private final CertificateGuard certificates;
     private final PortThrottle limits;
     private final ClientTracker clients;
     private final HttpAudit audit;
@@ -36,12 +40,14 @@ final class RequestDispatcher extends EntryHandler {
             ClientSettings settings,
             V2Switch v2,
             BooleanSupplier hasV3Data,
+            CertificateGuard certificates,
             PortThrottle limits,
             ClientTracker clients,
             HttpAudit audit) {
         super(routes, usage, settings.hosts(), settings.corsOrigins());
         this.v2 = v2;
         this.hasV3Data = hasV3Data;
+        this.certificates = certificates;
         this.limits = limits;
         this.clients = clients;
         this.audit = audit;
@@ -94,7 +100,16 @@ final class RequestDispatcher extends EntryHandler {
     @Override
     protected void serve(Exchange exchange, RouteHandler route) {
         clients.served(exchange);
-        limits.serve(exchange, route);
+        Optional<String> refusal = certificates.refusal(exchange);
+        if (refusal.isEmpty()) {
+            limits.serve(exchange, route);
+            return;
+        }
+        exchange.response().setStatus(403);
+        exchange.response().getHeaders().put(HttpHeader.CONTENT_TYPE, Routes.JSON);
+        byte[] json =
+                new JsonWriter().open().member("message", refusal.get()).close().toByteArray();
+        exchange.response().write(true, ByteBuffer.wrap(json), exchange.callback());
     }
 
     // A snapshot is also the only backup of v3 data. Without v2, only the v3 console has a route for "/".

@@ -2,6 +2,7 @@ package io.muster.api.v2;
 
 import io.javalin.http.Context;
 import io.muster.api.Dialect;
+import io.muster.api.Emulation;
 import io.muster.common.admission.Audience;
 import io.muster.http.server.Routes;
 import io.muster.keyspace.wire.HealthJson;
@@ -18,13 +19,13 @@ final class StatusApi {
     private final MemberStatus member;
     private final QuorumProbe quorum;
     private final HealthMeters meters;
-    private final Supplier<Dialect> version;
+    private final Supplier<Emulation> emulation;
 
-    StatusApi(MemberStatus member, QuorumProbe quorum, HealthMeters meters, Supplier<Dialect> version) {
+    StatusApi(MemberStatus member, QuorumProbe quorum, HealthMeters meters, Supplier<Emulation> emulation) {
         this.meters = meters;
         this.member = member;
         this.quorum = quorum;
-        this.version = version;
+        this.emulation = emulation;
     }
 
     void addTo(Routes routes) {
@@ -33,7 +34,7 @@ final class StatusApi {
     }
 
     private void version(Context context) {
-        Dialect dialect = version.get();
+        Dialect dialect = emulation.get().version();
         if (dialect.hasFirstPaths()) {
             Routes.text(context, 200, "etcd " + dialect.serverVersion());
             return;
@@ -82,7 +83,7 @@ final class StatusApi {
                     .contentType(Routes.JSON)
                     .result(HealthJson.write(healthy, reason, diverged));
         } else {
-            Routes.text(context, 200, version.get().healthy());
+            Routes.text(context, 200, emulation.get().scriptVersion().healthy());
         }
     }
 

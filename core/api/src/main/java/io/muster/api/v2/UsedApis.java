@@ -1,8 +1,9 @@
 package io.muster.api.v2;
 
 import io.muster.api.Emulation;
+import io.muster.api.both.UserCopies;
+import io.muster.api.both.V2Use;
 import io.muster.keyspace.access.Access;
-import io.muster.keyspace.store.Survey;
 import io.muster.keyspace.wire.ApiUse;
 import io.muster.keyspace.wire.ApiUse.Fact;
 import io.muster.member.MemberStores;
@@ -24,14 +25,27 @@ final class UsedApis {
         // A member that serves only v2 must not load v3.
         if (member.v3InUse().isDone()) {
             used.readV3(member.v3().state());
+            used.discountCopies(UserCopies.of(member), emulation.dual());
+        } else {
+            used.note(Fact.UNDECIDED, emulation.dual() && !used.facts.contains(Fact.V2_USERS));
         }
-        return new ApiUse(emulation.version().serverVersion(), used.facts);
+        return new ApiUse(emulation.scriptVersion().serverVersion(), used.facts);
+    }
+
+    // Users of both APIs count for v2, whose lines also reach v3, unless only v3 has keys.
+    private void discountCopies(UserCopies copies, boolean dual) {
+        if (!dual || !copies.isUndecided()) {
+            return;
+        }
+        facts.add(Fact.UNDECIDED);
+        boolean ofV3 = facts.contains(Fact.V3_KEYS) && !facts.contains(Fact.V2_KEYS) && !facts.contains(Fact.V2_AUTH);
+        facts.removeAll(
+                ofV3 ? List.of(Fact.V2_USERS, Fact.V2_ROOT) : List.of(Fact.V3_USERS, Fact.V3_ROOT, Fact.V3_AUTH));
     }
 
     private void readV2(MemberStores member) {
         Access access = member.access();
-        Survey keys = member.survey();
-        note(Fact.V2_KEYS, member.isPartial() || V2Switch.hasKeys(keys) || keys.hasChanges());
+        note(Fact.V2_KEYS, member.isPartial() || V2Use.hasHadKeys(member.survey()));
         note(Fact.V2_USERS, !access.users().isEmpty() || !access.roles().isEmpty());
         note(Fact.V2_ROOT, access.users().containsKey("root"));
         note(Fact.V2_AUTH, access.enabled());

@@ -1,16 +1,15 @@
 package io.muster.api.v2;
 
 import io.muster.api.Emulation;
+import io.muster.api.both.UserCopies;
+import io.muster.api.both.V2Use;
 import io.muster.common.cluster.Feature;
-import io.muster.keyspace.Key;
-import io.muster.keyspace.store.Survey;
 import io.muster.member.MemberStores;
 import java.util.function.Supplier;
 
 /// Decides whether a member serves the v2 API at present. v3 authentication does not protect v2's keys, so it closes
 /// a v2 API that has never been used.
 public final class V2Switch {
-    private static final Key OWN_KEYS = Key.of("/_etcd");
 
     private final MemberStores member;
     private final Supplier<Emulation> emulation;
@@ -20,6 +19,11 @@ public final class V2Switch {
     private static final class V3Auth {
         static boolean isEnabled(MemberStores member) {
             return member.v3().state().auth().enabled();
+        }
+
+        /// Whether v2's users were added for both APIs, and v3 has turned out to be the one in use.
+        static boolean ownsUsers(MemberStores member) {
+            return member.v3().state().revision() > 1 && UserCopies.of(member).v2HasOnlyCopies();
         }
     }
 
@@ -55,17 +59,10 @@ public final class V2Switch {
                 && !isUsed();
     }
 
-    /// Whether the keyspace has keys other than those that every cluster has.
-    public static boolean hasKeys(Survey survey) {
-        return survey.find(Key.ROOT).orElseThrow().size()
-                > (survey.find(OWN_KEYS).isPresent() ? 1 : 0);
-    }
-
     private boolean isUsed() {
-        Survey survey = member.survey();
-        if (hasKeys(survey) || !member.access().users().isEmpty() || survey.hasChanges()) {
+        if (V2Use.hasHadKeys(member.survey())) {
             used = true;
         }
-        return used;
+        return used || !(member.access().users().isEmpty() || (member.v3InUse().isDone() && V3Auth.ownsUsers(member)));
     }
 }

@@ -191,6 +191,10 @@ final class CallAdmission implements V3Dispatcher {
         if (!context.settings().enabled()) {
             return DISABLED;
         }
+        String uncertified = client.connectionRefusal();
+        if (uncertified != null) {
+            return new V3Error(V3Error.Code.PERMISSION_DENIED, uncertified);
+        }
         if (context.member().isLearner()
                 && !method.name().equals(STATUS)
                 && !(request instanceof RangeRequest range && range.getSerializable())) {

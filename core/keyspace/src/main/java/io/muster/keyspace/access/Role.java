@@ -21,7 +21,7 @@ public record Role(
     static final Role ROOT_ROLE = new Role(ROOT, Permissions.ALL);
 
     /// The permissions of guests, unless the role was created before access control was switched on.
-    static final Role DEFAULT_GUEST = new Role(GUEST, Permissions.ALL);
+    public static final Role DEFAULT_GUEST = new Role(GUEST, Permissions.ALL);
 
     public Role(String name, Permissions permissions) {
         this(name, permissions, null, null);

@@ -6,9 +6,9 @@ import java.util.regex.Pattern;
 
 /// The etcd that a cluster behaves as. A member's explicit flags override it. Versions are written as 304 for etcd 3.4.
 ///
-/// @param version what the members report
+/// @param version what the members report, or [#NO_SIGN]
 /// @param etcd3Syntax whether v2 requests are parsed as etcd 3 parses them
-/// @param tlsVersion the version whose TLS rules apply at least; 0 for none
+/// @param tlsVersion the version whose TLS rules apply at least; 0 for none, or [#DUAL_TLS]
 /// @param caRequiresCertificate whether a trusted CA alone requires client certificates
 public record ClusterMode(
         Source source,
@@ -21,7 +21,14 @@ public record ClusterMode(
     /// The mode of a cluster that has not recorded one.
     public static final ClusterMode UNSET = new ClusterMode(Source.UNSET, 203, false, 0, false, true);
 
-    /// The mode of a new cluster without a sign of etcd 3.
+    /// The version of a dual cluster, which serves users of etcd 2 and 3. Any sign of a version outranks it in a
+    /// merge, and release 0.3.0 reads it as etcd 2.3.
+    public static final int NO_SIGN = 0;
+
+    /// The TLS rules between etcd 2 and 3: a CA alone requires a certificate for everything but v2's keys.
+    public static final int DUAL_TLS = 299;
+
+    /// The mode of a new cluster with a sign of etcd 2, and none of etcd 3.
     public static final ClusterMode DEFAULT = new ClusterMode(Source.SETTINGS, 203, false, 0, false, true);
 
     private static final Pattern TEXT = Pattern.compile("source=(unset|settings|data) version=(\\d{1,4})"
@@ -51,6 +58,21 @@ public record ClusterMode(
                 Math.max(tlsVersion, other.tlsVersion),
                 caRequiresCertificate || other.caRequiresCertificate,
                 migrated ? servesV2 && other.servesV2 : servesV2 || other.servesV2);
+    }
+
+    /// Whether no initial member had a sign of either version.
+    public boolean isDual() {
+        return version == NO_SIGN;
+    }
+
+    /// This mode without the parts that come from the lack of a sign. Only a new cluster may get those.
+    public ClusterMode withoutDualRules() {
+        if (isDual()) {
+            return UNSET;
+        }
+        return tlsVersion == DUAL_TLS
+                ? new ClusterMode(source, version, etcd3Syntax, 0, caRequiresCertificate, servesV2)
+                : this;
     }
 
     /// One line, for files, headers and the log.

@@ -6,10 +6,13 @@ import java.util.StringJoiner;
 
 /// Which APIs a cluster uses. A member adds this to its list of members, which `etcdctl` requests anyway.
 ///
-/// @param version that of etcd, as in `/version`
+/// @param version that of the etcd whose scripts the cluster expects
 public record ApiUse(String version, List<Fact> facts) {
     /// The response header. Its value is the version and the facts, separated by commas.
     public static final String HEADER = "x-muster-apis";
+
+    /// The query with which a v2 request asks for the same user, role or switch in v3. See [Fact#UNDECIDED].
+    public static final String IN_BOTH = "v3=true";
 
     /// These are public, so they name no key and no user but root.
     public enum Fact {
@@ -26,7 +29,9 @@ public record ApiUse(String version, List<Fact> facts) {
         /// A user or a role.
         V3_USERS,
         V3_ROOT,
-        V3_AUTH
+        V3_AUTH,
+        /// The cluster is dual, and its users and roles, if any, are the same in both APIs.
+        UNDECIDED
     }
 
     public ApiUse {

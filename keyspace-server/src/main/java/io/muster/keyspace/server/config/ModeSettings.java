@@ -8,8 +8,13 @@ import java.util.stream.Stream;
 ///
 /// @param compat the value of `--compat`, if it was given
 /// @param etcd3Setting a given flag that etcd 2 does not have
+/// @param etcd2Sign what suggests etcd 2, in words for the log
 /// @param memberListAuth the value of `--member-list-auth`, if it was given
-public record ModeSettings(Optional<Dialect> compat, Optional<String> etcd3Setting, Optional<Boolean> memberListAuth) {
+public record ModeSettings(
+        Optional<Dialect> compat,
+        Optional<String> etcd3Setting,
+        Optional<String> etcd2Sign,
+        Optional<Boolean> memberListAuth) {
     static ModeSettings of(FlagValues values) {
         return new ModeSettings(
                 Optional.of(values.dialect()).filter(_ -> values.isGiven("compat")),
@@ -17,10 +22,11 @@ public record ModeSettings(Optional<Dialect> compat, Optional<String> etcd3Setti
                         .flatMap(flags -> flags)
                         .filter(name -> values.table().named(name).isPresent() && values.isGiven(name))
                         .findFirst(),
+                Etcd2Signs.first(values),
                 Optional.of(values.isOn("member-list-auth")).filter(_ -> values.isGiven("member-list-auth")));
     }
 
-    /// The version of a new cluster with these settings. One that is inferred is 3.5, which every v3 client accepts.
+    /// The version that the flags ask for. One that is inferred is 3.5, which every v3 client accepts.
     public Dialect version() {
         return compat.orElse(etcd3Setting.isPresent() ? Dialect.V3_5 : Dialect.V2_3);
     }

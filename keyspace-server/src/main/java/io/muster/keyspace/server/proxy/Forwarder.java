@@ -7,6 +7,7 @@ import io.muster.http.client.DroppedCaSweep;
 import io.muster.http.server.RequestTarget;
 import io.muster.http.tls.ClientTls;
 import io.muster.http.tls.RequestCertificates;
+import io.muster.http.tls.Uncertified;
 import java.net.InetSocketAddress;
 import java.util.UUID;
 import org.eclipse.jetty.client.HttpClient;
@@ -76,6 +77,7 @@ final class Forwarder implements AutoCloseable {
     void putHeaders(Request asked, boolean originChecked, HttpFields.Mutable headers) {
         HopByHopHeaders.copy(asked.getHeaders(), headers);
         RequestCertificates.passOn(asked, headers);
+        Uncertified.passOn(asked, headers);
         headers.remove(HttpHeader.HOST);
         headers.remove(HttpHeader.CONTENT_LENGTH);
         headers.remove(HttpHeader.EXPECT);

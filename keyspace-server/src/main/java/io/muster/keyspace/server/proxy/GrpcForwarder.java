@@ -20,6 +20,7 @@ import io.muster.grpc.V3MethodTable;
 import io.muster.grpc.client.EtcdAccess;
 import io.muster.http.server.Http2Service;
 import io.muster.http.server.PortUsage;
+import io.muster.http.tls.Uncertified;
 import io.muster.member.v3.V3Settings;
 import java.time.Duration;
 import java.util.Map;
@@ -129,6 +130,10 @@ final class GrpcForwarder implements Http2Service, AutoCloseable {
         String via = caller.header().apply("via");
         if (via != null && via.contains(forwarder.name())) {
             return new Entrance.Entry.Rejected(new Refusal(Code.UNAVAILABLE, Forwarder.LOOP), false);
+        }
+        Optional<String> uncertified = Uncertified.refusal(caller.connection().getEndPoint());
+        if (uncertified.isPresent()) {
+            return new Entrance.Entry.Rejected(new Refusal(Code.PERMISSION_DENIED, uncertified.get()), false);
         }
         Optional<String> refusal = enabled ? rules.refusal(method) : Optional.empty();
         if (refusal.isPresent()) {

@@ -13,6 +13,7 @@ import io.muster.http.server.Rejection;
 import io.muster.http.server.RequestPath;
 import io.muster.http.server.Routes;
 import io.muster.http.server.WebSocket;
+import io.muster.http.tls.Uncertified;
 import io.muster.keyspace.wire.Diagnosis;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -69,9 +70,15 @@ final class ProxyHandler extends EntryHandler {
             Redirect.toClean(path, request, response, callback);
             return null;
         }
-        if (clients.closes(path.decoded())
-                || (!gateway && (GatewayPaths.contains(path.decoded()) || V3ConsoleRoutes.contains(path.decoded())))) {
+        boolean isV3 = GatewayPaths.contains(path.decoded()) || V3ConsoleRoutes.contains(path.decoded());
+        if (clients.closes(path.decoded()) || (!gateway && isV3)) {
             answer(404, "404 page not found\n", response, callback);
+            return null;
+        }
+        Optional<String> uncertified = isV3 ? Uncertified.refusal(request) : Optional.empty();
+        if (uncertified.isPresent()) {
+            response.getHeaders().put(HttpHeader.CONNECTION, "close");
+            refuse(403, uncertified.get(), response, callback);
             return null;
         }
         Optional<String> refusal = webSocketMethod(path.decoded(), request).flatMap(rules::refusal);

@@ -4,6 +4,7 @@ import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
@@ -15,16 +16,24 @@ import org.jspecify.annotations.Nullable;
 final class CaTrustManager extends X509ExtendedTrustManager {
     private final TrustedCas cas;
     private final ChainCheck check;
+    private final BooleanSupplier acceptsAnyClient;
 
     CaTrustManager(TrustedCas cas, ChainCheck check) {
+        this(cas, check, () -> false);
+    }
+
+    CaTrustManager(TrustedCas cas, ChainCheck check, BooleanSupplier acceptsAnyClient) {
+        this.acceptsAnyClient = acceptsAnyClient;
         this.cas = cas;
         this.check = check;
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        cas.verifyClient(List.of(chain));
-        check.check(List.of(chain));
+        if (!acceptsAnyClient.getAsBoolean()) {
+            cas.verifyClient(List.of(chain));
+            check.check(List.of(chain));
+        }
     }
 
     @Override

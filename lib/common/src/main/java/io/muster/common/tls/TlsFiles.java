@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
@@ -70,6 +71,11 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
     @Override
     public SSLContext context(ChainCheck check) throws UnusableTls {
         return context(new TrustManager[] {new CaTrustManager(trustedCas(), check)});
+    }
+
+    /// Like [#context(ChainCheck)], for a server that sometimes verifies its clients only after the handshake.
+    public SSLContext context(ChainCheck check, BooleanSupplier acceptsAnyClient) throws UnusableTls {
+        return context(new TrustManager[] {new CaTrustManager(trustedCas(), check, acceptsAnyClient)});
     }
 
     /// Creates a context that also trusts the machine's CAs, and shows the certificate only to servers that ask for its

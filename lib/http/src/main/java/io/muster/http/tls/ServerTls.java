@@ -35,6 +35,7 @@ import org.eclipse.jetty.io.ssl.SslHandshakeListener;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,16 +48,20 @@ public final class ServerTls {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
 
     private static final String USER = ServerTls.class.getName() + ".user";
+    private static final String UNCERTIFIED = ServerTls.class.getName() + ".uncertified";
 
     private final TlsSource files;
     private final TlsRules rules;
     private final SslContextFactory.Server factory;
 
     private volatile ClientAuthentication clients;
+    // A session from that time can be resumed with a certificate that no handshake has verified.
+    private volatile boolean wasOptional;
     private volatile ChainCheck revocation = _ -> {};
     // Guarded by this.
     private final Set<Connector> connectors = Collections.newSetFromMap(new WeakHashMap<>());
     private String stamp;
+    private @Nullable TrustedCas cas;
     private Optional<String> reloadFailure = Optional.empty();
     private Optional<TlsFiles.Validity> validity;
 
@@ -72,8 +77,10 @@ public final class ServerTls {
                 rules.protocols().restrict(engine);
             }
         };
-        factory.setSslContext(files.context(this::checkInHandshake));
-        factory.setNeedClientAuth(clients.required());
+        factory.setSslContext(context());
+        // The checks after the first handshake hold for the whole connection.
+        factory.setRenegotiationAllowed(false);
+        ask(clients);
         this.validity = files.validity();
     }
 
@@ -82,7 +89,15 @@ public final class ServerTls {
     /// @param required whether to reject clients without a certificate from a trusted CA
     /// @param namesUser whether the certificate's CN is the client's user name
     /// @param checksAddress whether the certificate must match the client's address, see [AddressCheck]
-    public record ClientAuthentication(boolean required, boolean namesUser, boolean checksAddress) {}
+    /// @param optional whether to accept every client, and note those without a valid certificate, see
+    // [#uncertified]
+    public record ClientAuthentication(boolean required, boolean namesUser, boolean checksAddress, boolean optional) {
+        public static final ClientAuthentication OPTIONAL = new ClientAuthentication(false, false, false, true);
+
+        public ClientAuthentication(boolean required, boolean namesUser, boolean checksAddress) {
+            this(required, namesUser, checksAddress, false);
+        }
+    }
 
     /// Reads the files.
     ///
@@ -106,11 +121,29 @@ public final class ServerTls {
             if (other.equals(clients)) {
                 return;
             }
-            clients = other;
-            factory.setNeedClientAuth(other.required());
+            ask(other);
+            if (other.optional() && !connectors.isEmpty()) {
+                // A client that resumed its session could not show its certificate.
+                stamp = "";
+            }
             open = List.copyOf(connectors);
         }
         open.forEach(connector -> connector.getConnectedEndPoints().forEach(EndPoint::close));
+    }
+
+    private void ask(ClientAuthentication demands) {
+        if (demands.optional()) {
+            wasOptional = true;
+        }
+        clients = demands;
+        factory.setWantClientAuth(demands.optional());
+        factory.setNeedClientAuth(demands.required());
+    }
+
+    private SSLContext context() throws UnusableTls {
+        return files instanceof TlsFiles given
+                ? given.context(this::checkInHandshake, () -> clients.optional())
+                : files.context(this::checkInHandshake);
     }
 
     /// Sets a check for client certificates whose result may change, see [#closeRejected].
@@ -222,8 +255,14 @@ public final class ServerTls {
         connections.addBean(new SslHandshakeListener() {
             @Override
             public void handshakeSucceeded(Event event) throws SSLException {
-                if (clients.required()) {
+                ClientAuthentication demands = clients;
+                if (wasOptional) {
+                    event.getSSLEngine().getSession().removeValue(UNCERTIFIED);
+                }
+                if (demands.required()) {
                     admit(event);
+                } else if (demands.optional()) {
+                    noteIfUncertified(event.getSSLEngine().getSession());
                 }
             }
 
@@ -251,11 +290,48 @@ public final class ServerTls {
         return chain == null || chain.length == 0 ? Optional.empty() : Optional.of(chain[0]);
     }
 
+    /// Why the client has no valid certificate; empty if it has one, or if certificates are not optional here.
+    public static Optional<String> uncertified(EndPoint endPoint) {
+        EndPoint.SslSessionData data = endPoint.getSslSessionData();
+        SSLSession session = data == null ? null : data.sslSession();
+        return session != null && session.getValue(UNCERTIFIED) instanceof String reason
+                ? Optional.of(reason)
+                : Optional.empty();
+    }
+
+    private void noteIfUncertified(SSLSession session) {
+        try {
+            verifyChain(chainOf(session));
+        } catch (SSLPeerUnverifiedException _) {
+            session.putValue(UNCERTIFIED, "the client has sent none");
+        } catch (CertificateException | RuntimeException e) {
+            session.putValue(UNCERTIFIED, Reason.of(e));
+        }
+    }
+
+    private void verifyChain(List<X509Certificate> chain) throws CertificateException {
+        try {
+            trustedCas().verifyClient(chain);
+        } catch (UnusableTls e) {
+            throw new CertificateException("the server cannot read its CA file", e);
+        }
+    }
+
+    private synchronized TrustedCas trustedCas() throws UnusableTls {
+        if (cas == null) {
+            cas = files.trustedCas();
+        }
+        return cas;
+    }
+
     // A resumed session skips the trust manager, so whatever can change is checked after every handshake.
     private void admit(SslHandshakeListener.Event event) throws SSLException {
         SSLSession session = event.getSSLEngine().getSession();
         try {
             List<X509Certificate> chain = chainOf(session);
+            if (wasOptional) {
+                verifyChain(chain);
+            }
             checkVerified(chain, event.getEndPoint().getRemoteSocketAddress());
             if (files instanceof SecretTls) {
                 RequestCertificates.remember(session, chain.getFirst(), other -> requireCurrent(other.getFirst()));
@@ -329,8 +405,9 @@ public final class ServerTls {
         }
         stamp = now;
         try {
-            SSLContext context = files.context(this::checkInHandshake);
+            SSLContext context = context();
             factory.reload(f -> f.setSslContext(context));
+            cas = null;
             validity = files.validity();
             reloadFailure = Optional.empty();
             LOG.info("reloaded the TLS files certificate={}", files.origin());

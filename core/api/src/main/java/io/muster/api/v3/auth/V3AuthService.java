@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.muster.api.Dialect;
 import io.muster.api.Emulation;
 import io.muster.api.Passwords;
+import io.muster.api.both.CopiesInV2;
 import io.muster.api.v3.call.Requires;
 import io.muster.api.v3.call.ReservedCalls;
 import io.muster.api.v3.call.V3Call;
@@ -308,7 +309,9 @@ public final class V3AuthService implements V3Service {
         V3Error closed = ReservedCalls.refusal(call, context.member());
         return closed != null
                 ? CompletableFuture.completedFuture(closed.result())
-                : context.propose(V3Command.newBuilder().setAuth(command), call.identity(), Message.class);
+                : new CopiesInV2(context.member(), policy.emulation().get())
+                        .change(() -> context.propose(
+                                V3Command.newBuilder().setAuth(command), call.identity(), Message.class));
     }
 
     private <Q extends Message> V3Method<Q, Message> change(

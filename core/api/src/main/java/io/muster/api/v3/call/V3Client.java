@@ -18,6 +18,11 @@ public interface V3Client {
     @Nullable
     String certificateName();
 
+    /// Why the client may not use v3 at all; null if its connection allows it.
+    default @Nullable String connectionRefusal() {
+        return null;
+    }
+
     /// Whether it connects with a certificate from the cluster secret, and is not known to have root's.
     default boolean isApplication() {
         return false;

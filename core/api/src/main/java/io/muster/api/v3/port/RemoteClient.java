@@ -7,6 +7,7 @@ import io.muster.common.admission.Allowance;
 import io.muster.grpc.V2Report;
 import io.muster.http.tls.RequestCertificates;
 import io.muster.http.tls.ServerTls;
+import io.muster.http.tls.Uncertified;
 import io.muster.keyspace.access.User;
 import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
@@ -35,6 +36,7 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     private final boolean certified;
     private final @Nullable String token;
     private final @Nullable String certificateName;
+    private final @Nullable String connectionRefusal;
     private final @Nullable String apiVersion;
     private final boolean requiresLeader;
     private final boolean wantsV2Report;
@@ -63,6 +65,7 @@ public final class RemoteClient implements V3Client, ResponseMemory {
         String given = metadata.apply("token");
         this.token = given != null ? given : metadata.apply("authorization");
         this.certificateName = certificateName(endPoint, viaGateway, metadata).orElse(null);
+        this.connectionRefusal = Uncertified.refusal(endPoint).orElse(null);
         this.apiVersion = metadata.apply("client-api-version");
         this.requiresLeader = "true".equals(metadata.apply("hasleader"));
         this.wantsV2Report = "true".equals(metadata.apply(V2Report.METADATA));
@@ -143,6 +146,11 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     @Override
     public @Nullable String certificateName() {
         return certificateName;
+    }
+
+    @Override
+    public @Nullable String connectionRefusal() {
+        return connectionRefusal;
     }
 
     @Override

@@ -1,0 +1,49 @@
+package io.muster.api.both;
+
+import io.muster.api.Emulation;
+import io.muster.keyspace.AccessOutcome;
+import io.muster.keyspace.access.AccessChange;
+import io.muster.member.MemberView;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/// Makes a change of v3's users or roles, and then removes v2's copies. v3 authentication can then close v2.
+public record CopiesInV2(MemberView member, Emulation emulation) {
+    private static final V3Error INCOMPLETE = new V3Error(
+            V3Error.Code.FAILED_PRECONDITION,
+            "v3 has this change, but removing v2's copies of the users and roles failed; check them with"
+                    + " ETCDCTL_API=2 etcdctl user list");
+
+    /// Runs the change. This member must have the current users of both APIs.
+    public <A> CompletableFuture<Result<A>> change(Supplier<CompletableFuture<Result<A>>> change) {
+        List<AccessChange> steps = removal();
+        CompletableFuture<Result<A>> chain = change.get();
+        for (AccessChange step : steps) {
+            // v2 refuses only a step that another request has just made.
+            chain = chain.thenCompose(last -> last.then(_ -> member.change(step)
+                    .thenApply(outcome -> outcome instanceof AccessOutcome ? last : INCOMPLETE.<A>result())));
+        }
+        return chain;
+    }
+
+    private List<AccessChange> removal() {
+        List<AccessChange> steps = new ArrayList<>();
+        UserCopies before = UserCopies.of(member);
+        if (!(emulation.dual() || before.hasSharedUser()) || !before.v2HasOnlyCopies()) {
+            return steps;
+        }
+        if (before.v2().enabled()) {
+            if (emulation.v2() == Emulation.V2Api.SERVED || V2Use.hasHadKeys(member.survey())) {
+                return steps;
+            }
+            steps.add(new AccessChange.Disable());
+        }
+        before.v2().users().keySet().forEach(name -> steps.add(new AccessChange.DeleteUser(name)));
+        before.v2().roles().keySet().forEach(name -> steps.add(new AccessChange.DeleteRole(name)));
+        return steps;
+    }
+}

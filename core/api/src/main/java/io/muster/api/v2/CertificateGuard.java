@@ -1,0 +1,26 @@
+package io.muster.api.v2;
+
+import io.muster.api.console.ClientsConsole;
+import io.muster.common.admission.Audience;
+import io.muster.http.server.Exchange;
+import io.muster.http.tls.Uncertified;
+import io.muster.member.MemberStores;
+import java.util.Optional;
+
+/// Keeps clients without a certificate from the administration of a port where certificates are optional. The v3 API
+/// checks its own calls.
+record CertificateGuard(MemberStores member) {
+    /// Why the request is refused; empty if it is not.
+    Optional<String> refusal(Exchange exchange) {
+        return isGuarded(exchange) ? Uncertified.refusal(exchange.request()) : Optional.empty();
+    }
+
+    private boolean isGuarded(Exchange exchange) {
+        if (exchange.route().audience() != Audience.ADMIN) {
+            return exchange.route().path().startsWith(ClientsConsole.PATH);
+        }
+        // Scripts for etcd 2 manage its users without a certificate. But v2 authentication also locks v3's clients out.
+        return !exchange.route().path().startsWith(AuthApi.PREFIX)
+                || (member.v3InUse().isDone() && !member.access().enabled());
+    }
+}

@@ -1,0 +1,128 @@
+package io.muster.etcdctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.keyspace.server.RunningServer;
+import io.muster.keyspace.server.config.Etcd2Signs;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The steps of etcd 2's and etcd 3's guides to authentication, without `ETCDCTL_API`, on a dual cluster.
+@Tag("integration")
+class DualUsersTest {
+    private static final String V2 = "--timeout=60s --total-timeout=60s ";
+
+    private final String url = "http://127.0.0.1:" + Ports.free();
+
+    @TempDir
+    private Path directory;
+
+    private RunningServer server;
+
+    @BeforeEach
+    void start() throws Exception {
+        String peer = "http://127.0.0.1:" + Ports.free();
+        server = RunningServer.start(ServerConfig.parse(
+                List.of(
+                        "--data-dir=" + directory.resolve("data"),
+                        "--listen-client-urls=" + url,
+                        "--advertise-client-urls=" + url,
+                        "--listen-peer-urls=" + peer,
+                        "--initial-advertise-peer-urls=" + peer),
+                Map.of(Etcd2Signs.PROGRAM, "etcd")));
+        // Bare lines cannot have timeouts, which would select an API. So both APIs are warmed up.
+        Eventually.await("v3", () -> v3("get none").exitCode() == 0);
+        ok(V2 + "ls");
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    @Test
+    void stepsOfEtcd3CloseBothApis() throws Exception {
+        ok("role add app", "user add root:pw", "user add app:secret");
+        assertEquals("app\nroot\n", v3("user list").out());
+        assertEquals("app\nroot\n", run(V2 + "user list", "").out());
+        assertNotEquals(0, v3("user grant-role nobody app").exitCode());
+        assertEquals("app\nroot\n", run(V2 + "user list", "").out());
+
+        ok("role add root", "user grant-role root root", "role grant-permission app --prefix readwrite /app/");
+        ok("user grant-role app app", "user add later:secret", "auth enable");
+
+        assertEquals(0, v3("--user app:secret put /app/a 1").exitCode());
+        assertNotEquals(0, v3("--user later:secret put /app/a 1").exitCode());
+        assertNotEquals(0, v3("put /app/a 1").exitCode());
+        assertNotEquals(0, run(V2 + "set /anonymous 1", "").exitCode());
+    }
+
+    @Test
+    void firstV3WriteClosesV2AfterTheStepsThatBothGuidesHave() throws Exception {
+        ok("user add root:pw");
+        CommandLine enabled = run("auth enable", "");
+        assertEquals("Authentication Enabled\n", enabled.out());
+        assertTrue(enabled.err().contains("in v2 and v3"), enabled.err());
+        assertTrue(v3("--user root:pw auth status").out().startsWith("Authentication Status: true"));
+        assertNotEquals(0, v3("put a 1").exitCode());
+
+        assertEquals(0, v3("--user root:pw put a 1").exitCode());
+        assertNotEquals(0, run(V2 + "set /anonymous 1", "").exitCode());
+
+        assertEquals(0, v3("--user root:pw auth disable").exitCode());
+        assertEquals(0, v3("put a 2").exitCode());
+        assertEquals("", run(V2 + "user list", "").out());
+    }
+
+    @Test
+    void scriptForEtcd2LeavesNoFormerPasswordInV3() throws Exception {
+        ok("user add root:pw", "auth enable", V2 + "set /guest 1");
+        assertEquals(0, run(V2 + "-u root:pw user passwd root", "new\n").exitCode());
+        assertNotEquals(0, v3("--user root:pw get a").exitCode());
+        assertNotEquals(0, v3("get a").exitCode());
+        assertEquals(0, v3("--user root:new get a").exitCode());
+
+        ok(V2 + "-u root:new auth disable", "user add app:secret", V2 + "user remove root");
+        assertEquals("app\n", run("user list", "").out());
+        assertEquals("", v3("user list").out());
+    }
+
+    @Test
+    void missingKeyKeepsItsStatusAndNamesTheVariable() throws Exception {
+        ok("put other 1");
+        CommandLine missing = run("get nowhere", "");
+        assertEquals(4, missing.exitCode());
+        assertTrue(missing.err().contains("ETCDCTL_API=3"), missing.err());
+    }
+
+    private void ok(String... lines) throws Exception {
+        for (String line : lines) {
+            CommandLine result = run(line, "");
+            assertEquals(0, result.exitCode(), line + ": " + result.err());
+        }
+    }
+
+    private CommandLine run(String line, String input) throws Exception {
+        var in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
+        try (var command = new BackgroundCommand(Map.of("ETCDCTL_ENDPOINTS", url), in, List.of(line.split(" ", -1)))) {
+            return command.end();
+        }
+    }
+
+    private CommandLine v3(String line) {
+        return CommandLine.run(LiveMember.env(url), "", List.of(line.split(" ", -1)));
+    }
+}
