@@ -15,6 +15,7 @@ final class EventHistory {
     private int size;
     private long length;
     private long lastIndex;
+    private boolean hadEvents;
 
     EventHistory(int capacity) {
         if (capacity < 1) {
@@ -34,6 +35,7 @@ final class EventHistory {
         lastIndex = slot.index();
         ring[place(lastIndex)] = slot;
         size++;
+        hadEvents |= slot.event() != null;
         length += slot.length();
         while (length > Store.HISTORY_LENGTH_MAX && size > 1) {
             forgetOldest();
@@ -68,6 +70,7 @@ final class EventHistory {
         return null;
     }
 
+    /// The slots in order, after a [HistorySlot#usageMark] if all events have been dropped.
     List<HistorySlot> slots() {
         List<HistorySlot> slots = new ArrayList<>(size);
         for (long index = oldestIndex(); index <= lastIndex; index++) {
@@ -75,6 +78,9 @@ final class EventHistory {
             if (slot != null) {
                 slots.add(slot);
             }
+        }
+        if (hadEvents && slots.stream().allMatch(slot -> slot.event() == null)) {
+            slots.addFirst(HistorySlot.usageMark(oldestIndex() - 1));
         }
         return slots;
     }
@@ -86,7 +92,15 @@ final class EventHistory {
         size = 0;
         length = 0;
         lastIndex = slots.isEmpty() ? last : slots.getFirst().index() - 1;
-        slots.forEach(this::add);
+        hadEvents = false;
+        for (HistorySlot slot : slots) {
+            add(slot);
+            if (slot.isUsageMark()) {
+                while (size > 0) {
+                    forgetOldest();
+                }
+            }
+        }
         if (lastIndex != last) {
             throw new IllegalArgumentException("history ends at " + lastIndex + ", the store at " + last);
         }

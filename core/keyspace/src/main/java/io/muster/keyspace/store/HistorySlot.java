@@ -1,13 +1,34 @@
 package io.muster.keyspace.store;
 
+import io.muster.keyspace.Action;
 import io.muster.keyspace.Event;
+import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The slot of one index in the history.
 ///
 /// @param event the event of this index; null when the index belongs to a change without an event
 public record HistorySlot(long index, @Nullable Event event) {
+    /// Marks a history that has lost all its events, which proves that clients have used the keyspace.
+    ///
+    /// It is the first slot of an image, and no watch gets it. Its event is a read, which no change produces.
+    /// Releases before 0.4.0 load it as an ordinary event, so they also know that the keyspace was used.
+    static HistorySlot usageMark(long index) {
+        Node root = new Node(Key.ROOT, null, true, null, 0, List.of(), index, index);
+        return new HistorySlot(index, new Event(Action.GET, root, null, index));
+    }
+
+    /// What remains of a history when the store skips to `index`: a [#usageMark] if it had any event.
+    static List<HistorySlot> cleared(List<HistorySlot> history, long index) {
+        return history.stream().anyMatch(slot -> slot.event != null) ? List.of(usageMark(index)) : List.of();
+    }
+
+    boolean isUsageMark() {
+        return event != null && event.action() == Action.GET;
+    }
+
     /// The length of the stored text in characters. It is the same on every member and after a restart.
     public long length() {
         return event == null

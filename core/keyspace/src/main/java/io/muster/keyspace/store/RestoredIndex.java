@@ -54,8 +54,8 @@ public final class RestoredIndex {
         }
         long index = image.index() + amount;
         ClusterRecord cluster = hasRecord(image) ? image.cluster().restoredAt(index) : image.cluster();
-        return new StoreImage(
-                index, image.logTime(), image.root(), image.members(), List.of(), image.access(), cluster);
+        List<HistorySlot> history = HistorySlot.cleared(image.history(), index);
+        return new StoreImage(index, image.logTime(), image.root(), image.members(), history, image.access(), cluster);
     }
 
     /// The index of the restore that the cause of error 401 names; 0 when it names none.

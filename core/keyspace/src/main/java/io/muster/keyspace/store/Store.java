@@ -245,7 +245,7 @@ public final class Store {
         State s = state;
         long index = RestoredIndex.after(s.index, s.logTime);
         state = new State(s.root, index, s.logTime, s.members, s.access, s.nextExpiry);
-        hub.restore(List.of(), index, index, RESTORED);
+        hub.restore(HistorySlot.cleared(hub.slots(), index), index, index, RESTORED);
         return settle(cluster.restoredAt(index));
     }
 

@@ -158,14 +158,14 @@ public final class Survey {
         List<Event> changes = new ArrayList<>();
         for (HistorySlot slot : slots.reversed()) {
             Event event = slot.event();
-            if (event != null && concerns(event, key)) {
+            if (event != null && !slot.isUsageMark() && concerns(event, key)) {
                 changes.add(event);
             }
         }
         return changes;
     }
 
-    /// Whether any change of a key is remembered, hidden or not.
+    /// Whether any key has ever changed, hidden or not. Restores keep this fact.
     public boolean hasChanges() {
         return history.get().stream().anyMatch(slot -> slot.event() != null);
     }

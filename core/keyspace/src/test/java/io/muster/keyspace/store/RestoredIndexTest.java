@@ -1,15 +1,21 @@
 package io.muster.keyspace.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.Command;
+import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
+import io.muster.keyspace.Watch;
+import io.muster.keyspace.WatchRequest;
 import io.muster.keyspace.wire.SnapshotCodec;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class RestoredIndexTest {
@@ -62,6 +68,48 @@ class RestoredIndexTest {
     @Test
     void causeNamesTheHighestIndex() {
         assertEquals(RestoredIndex.MAX, RestoredIndex.inCause(RestoredIndex.cause(RestoredIndex.MAX)));
+    }
+
+    @Test
+    void everyKindOfRestoreKeepsWhetherKeysHaveChanged() {
+        List<UnaryOperator<StoreImage>> restores = List.of(
+                image -> applied(RestoredIndex.bump(image), new Command.Expire()),
+                image -> RestoredIndex.bump(image, 50),
+                image -> applied(image, new Command.BumpIndex()));
+        StoreImage emptied = applied(original(), new Command.Delete(Key.of("/a"), false, false));
+        StoreImage unused = applied(new Store(10).image(), new Command.SetVersions(Map.of(1L, 2)));
+        for (UnaryOperator<StoreImage> restore : restores) {
+            Store store = load(restore.apply(restore.apply(emptied)));
+            assertTrue(store.survey(SAVED).hasChanges());
+            assertEquals(List.of(), store.survey(SAVED).changes(Key.ROOT));
+            var request = new WatchRequest(Key.ROOT, true, false, store.index());
+            assertInstanceOf(Watch.Refused.class, store.watch(request, new Unheard()));
+            assertFalse(load(restore.apply(unused)).survey(SAVED).hasChanges());
+        }
+    }
+
+    @Test
+    void changesOfMembersDoNotDisplaceThatFact() {
+        StoreImage image = original();
+        for (int i = 0; i < 12; i++) {
+            image = applied(image, new Command.Adopt(image.members(), image.access()));
+        }
+        assertEquals(List.of(), load(image).survey(SAVED).changes(Key.ROOT));
+        assertTrue(load(image).survey(SAVED).hasChanges());
+    }
+
+    private static final class Unheard implements Watch.Listener {
+        @Override
+        public void onEvent(Event event) {}
+
+        @Override
+        public void onClosed(String reason) {}
+    }
+
+    private static StoreImage applied(StoreImage image, Command command) {
+        Store store = load(image);
+        store.apply(new Entry(SAVED, List.of(command)));
+        return store.image();
     }
 
     private static StoreImage original() {
