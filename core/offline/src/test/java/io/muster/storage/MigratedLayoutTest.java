@@ -206,6 +206,26 @@ class MigratedLayoutTest {
         assertTrue(files().keySet().containsAll(before.keySet()));
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"WAL_DIR", "WAL_ON_OTHER_DISK"})
+    void aRollbackSurvivesEmptyingTheWalDirectory(Layout layout) throws IOException {
+        migrate(layout);
+        start();
+        // As release 0.3.0 left it.
+        Directories.delete(data.resolve("before-migration/spare-wal"));
+        start();
+        for (Path file : TakenOverDir.content(wal == null ? data.resolve("member/wal") : wal)) {
+            Directories.delete(file);
+        }
+        assertRefused("is gone", () -> EtcdRollback.perform(data));
+        for (Path file : MemberDir.content(data.resolve("member"))) {
+            Directories.delete(file);
+        }
+        assertThrows(Crash.class, () -> EtcdRollback.perform(data, crashAt(3)));
+        assertTrue(EtcdRollback.perform(data));
+        assertEquals(ofEtcd, files());
+    }
+
     @Test
     void aWrongWalDirMovesNothing() throws IOException {
         migrate(Layout.WAL_DIR);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// etcd's own files in a migrated data directory, and their place while Muster uses it.
 public final class EtcdFiles {
-    /// The folder that keeps them, under their former paths. Each file system has its own, so that nothing is copied.
+    /// The folder that keeps them, under their former paths. Each file system has its own, so that a rename suffices.
     public static final String KEPT = "before-migration";
 
     /// In the data directory's folder: where each file came from.
@@ -48,7 +48,7 @@ public final class EtcdFiles {
     /// The files that were set aside, and still exist.
     public static List<Path> kept(Path dataDir) throws IOException {
         return moves(dataDir).stream()
-                .map(MemberDir.Move::to)
+                .map(move -> SpareEtcdWal.locate(dataDir, move))
                 .filter(Files::exists)
                 .toList();
     }
@@ -76,6 +76,10 @@ public final class EtcdFiles {
             }
         }
         return directory;
+    }
+
+    static boolean isWal(Path file) {
+        return file.getFileName().toString().matches(WAL);
     }
 
     private static List<Path> list(Path directory, String names, Set<Path> seen) throws IOException {

@@ -49,7 +49,7 @@ public final class EtcdRollback {
             return wasInterrupted;
         }
         for (MemberDir.Move move : moves) {
-            if (!Files.exists(move.to())) {
+            if (!Files.exists(SpareEtcdWal.locate(dataDir, move))) {
                 throw new UnusableDataDir("etcd's file " + move.to() + " is missing; mount its disk, or go back to etcd"
                         + " with a snapshot");
             }
@@ -109,7 +109,8 @@ public final class EtcdRollback {
                     && Files.readString(conf).equals(MigratedLayout.V04_GUARD)) {
                 plan.delete(conf);
             }
-            plan.move(move.to(), move.from());
+            // A spare copy may be on another file system. It is deleted with its folder.
+            var _ = plan.moveOrCopy(SpareEtcdWal.locate(dataDir, move), move.from());
             Path folder = move.to();
             while (folder != null && !folder.endsWith(EtcdFiles.KEPT)) {
                 folder = folder.getParent();
@@ -118,7 +119,9 @@ public final class EtcdRollback {
         }
         folders.add(kept);
         for (Path folder : folders) {
-            plan.delete(folder);
+            if (Files.exists(folder)) {
+                plan.delete(folder);
+            }
         }
     }
 
@@ -135,6 +138,10 @@ public final class EtcdRollback {
     private void moveMember() throws IOException {
         Optional<Path> walDir = LogLocation.saved(member.resolve(LogLocation.WAL_DIR));
         TakenOverDir.checkIsFree(dataDir, walDir.orElse(null));
+        if (walDir.isPresent() && LogLocation.hadLog(member) && !DataDir.holdsLog(walDir.get())) {
+            throw new UnusableDataDir("the member's log in " + walDir.get() + " is gone; mount its disk. If you have"
+                    + " emptied that directory, move " + member + " away too, and try again");
+        }
         LogLocation.check(dataDir, walDir.orElse(null), new FileDisk());
         Path to = MemberDir.in(dataDir.resolve(TakenOverDir.NAME));
         plan.write(to.resolve(TakenOverDir.ORIGIN), Files.readString(kept.resolve(TakenOverDir.ORIGIN)));

@@ -413,7 +413,10 @@ final class LogReader {
         if (index > snapshotIndex) {
             throw DamagedData.ofLog(
                     "log file " + path + " continues from a snapshot at entry " + index
-                            + " that is missing or damaged in " + files.snap(),
+                            + " that is missing or damaged in " + files.snap()
+                            + (files.hadLog()
+                                    ? ""
+                                    : " (the data directory is new: to reset the member, empty --wal-dir too)"),
                     "it");
         }
         // The next record need not be the following entry: some kept entries may be in a segment that is not

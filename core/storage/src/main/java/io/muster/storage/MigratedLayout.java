@@ -61,6 +61,11 @@ public final class MigratedLayout {
     }
 
     static void enter(Path dataDir, @Nullable Path walDir, Runnable beforeStep) {
+        rearrange(dataDir, walDir, beforeStep);
+        SpareEtcdWal.keep(dataDir);
+    }
+
+    private static void rearrange(Path dataDir, @Nullable Path walDir, Runnable beforeStep) {
         Path home = TakenOverDir.home(dataDir);
         if (home.equals(dataDir) || !Files.exists(MemberDir.in(home).resolve("identity"))) {
             return;
