@@ -131,7 +131,9 @@ final class EntryApplier {
         if (rules.v2Auth() && !auth.enabled() && !command.getIdentity().getRoot() && command.getEtcdVersion() == 0) {
             return V3Error.USER_EMPTY;
         }
-        V3Error denied = auth.check(command, changes.tables());
+        V3Error denied = rules.grantsFromEmptyStartKey(command)
+                ? auth.checkWithEmptyStartKeys(command, changes.tables())
+                : auth.check(command, changes.tables());
         if (denied != null) {
             return denied;
         }

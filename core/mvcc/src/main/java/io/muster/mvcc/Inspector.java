@@ -84,7 +84,7 @@ public final class Inspector {
                         .flatMap(role -> role.getPermissionsList().stream())
                         .filter(granted -> granted.getPermType() != Permission.Type.WRITE)
                         .map(granted -> KeyRange.of(granted.getKey(), granted.getRangeEnd()))
-                        .filter(range -> !range.isEmpty())
+                        .filter(range -> !range.isEmpty() && !range.start().isEmpty())
                         .distinct()
                         .limit(limit)
                         .toList();

@@ -28,12 +28,17 @@ import io.muster.grpc.v3.AuthRoleGrantPermissionRequest;
 import io.muster.grpc.v3.AuthRoleRevokePermissionRequest;
 import io.muster.grpc.v3.KeyValue;
 import io.muster.grpc.v3.Permission;
+import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.auth.EtcdVersionField;
 import io.muster.mvcc.backend.MemoryBackend;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Requests from etcd's log, and the first entry after them.
 class EtcdEntriesTest {
@@ -86,6 +91,33 @@ class EtcdEntriesTest {
         grantTwice();
         applyAsRoot(grantZ(Permission.Type.WRITE, ""));
         assertEquals(List.of(Permission.Type.WRITE), typesOfZ());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zz", "\0"})
+    void anEmptyStartKeyGrantsItsRangeOnlyToEntriesOfEarlierReleases(String end) {
+        var permission =
+                Permission.newBuilder().setPermType(Permission.Type.READWRITE).setRangeEnd(bytes(end));
+        var grant = AuthRoleGrantPermissionRequest.newBuilder().setName("r").setPerm(permission);
+        assertTrue(allows("root", AUTH_REVISION, AuthCommand.newBuilder().setRoleGrantPermission(grant)));
+        Identity user = Identity.newBuilder()
+                .setUser("u")
+                .setAuthRevision(AUTH_REVISION + 1)
+                .build();
+        V3Command.Builder other = command(put("other", "")).setIdentity(user);
+
+        assertEquals(
+                V3Error.PERMISSION_DENIED, secured.state().auth().checkRead(user, KeyRange.single(bytes("other"))));
+        assertTrue(allowsAt(3, other.setEtcdVersion(304)));
+        assertFalse(allowsAt(3, other.setEtcdVersion(EtcdVersionField.of(304))));
+        assertTrue(allowsAt(4, other.clearEtcdVersion()));
+        assertFalse(allowsAt(5, other));
+        assertTrue(secured.state().auth().needsEmptyStartKey(other.build()));
+        assertFalse(secured.state()
+                .auth()
+                .needsEmptyStartKey(
+                        command(put("mine", "").setLease(1)).setIdentity(user).build()));
+        assertTrue(allowsAt(5, command(put("mine", "")).setIdentity(user)));
     }
 
     @Test
@@ -147,6 +179,14 @@ class EtcdEntriesTest {
                 .setIdentity(Identity.newBuilder().setUser(user).setAuthRevision(authRevision))
                 .build();
         return secured.apply(secured.appliedIndex() + 1, Instant.EPOCH, List.of(logged))
+                        .results()
+                        .getFirst()
+                instanceof Result.Ok;
+    }
+
+    private boolean allowsAt(int clusterVersion, V3Command.Builder command) {
+        var rules = new EntryRules(clusterVersion, false);
+        return secured.apply(secured.appliedIndex() + 1, Instant.EPOCH, List.of(command.build()), rules, true)
                         .results()
                         .getFirst()
                 instanceof Result.Ok;

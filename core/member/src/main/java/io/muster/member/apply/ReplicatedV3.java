@@ -76,6 +76,18 @@ public final class ReplicatedV3 implements V3Log {
         if (!isCapable()) {
             return onceCapable(() -> write(command));
         }
+        // Below that cluster version, the log would permit the write. This member may lack a newer permission.
+        if (!Feature.EMPTY_START_KEY.isIn(setup.store().cluster().version())
+                && state().auth().needsEmptyStartKey(command)) {
+            return barrier()
+                    .thenCompose(result -> result.then(current -> current.auth().needsEmptyStartKey(command)
+                            ? CompletableFuture.completedFuture(V3Error.PERMISSION_DENIED.result())
+                            : append(command)));
+        }
+        return append(command);
+    }
+
+    private CompletableFuture<Result<V3Written>> append(V3Command command) {
         boolean adds = adds(command);
         String obstacle = applier.obstacle();
         if (adds && obstacle != null) {

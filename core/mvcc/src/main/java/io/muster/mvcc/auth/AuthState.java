@@ -132,22 +132,39 @@ public final class AuthState {
 
     /// Why the command's identity may not run it, nested transactions and the keys of leases included; null if it may.
     public @Nullable V3Error check(V3Command command, TableReader tables) {
+        return check(command, tables, rights(command.getIdentity()));
+    }
+
+    /// Like [#check], for a log entry from the time when a permission with an empty start key granted its range.
+    public @Nullable V3Error checkWithEmptyStartKeys(V3Command command, TableReader tables) {
+        // The wider ranges are not cached, and permit everything that the others do.
+        return check(command, tables) == null
+                ? null
+                : check(command, tables, rights(command.getIdentity()).withEmptyStartKeys());
+    }
+
+    /// Whether only a permission with an empty start key covers the command's own keys. It reads no table.
+    public boolean needsEmptyStartKey(V3Command command) {
+        return rights(command.getIdentity()).hasEmptyStartKey()
+                && check(command, NoRows.INSTANCE) != null
+                && checkWithEmptyStartKeys(command, NoRows.INSTANCE) == null;
+    }
+
+    private @Nullable V3Error check(V3Command command, TableReader tables, KeyRights keys) {
         Identity identity = command.getIdentity();
         if (isExempt(identity)) {
             return null;
         }
         if (command.getEtcdVersion() > 0) {
             boolean isCurrent = identity.getAuthRevision() >= revision;
-            var etcd = new EtcdRights(rights(identity), isRoot(identity), isCurrent, command.getEtcdVersion(), tables);
+            var etcd = new EtcdRights(keys, isRoot(identity), isCurrent, EtcdVersionField.versionOf(command), tables);
             return etcd.allow(command) ? null : V3Error.PERMISSION_DENIED;
         }
         V3Error error = checkUser(identity);
         if (error != null) {
             return error;
         }
-        return isRoot(identity) || new CommandRights(rights(identity), tables).allow(command)
-                ? null
-                : V3Error.PERMISSION_DENIED;
+        return isRoot(identity) || new CommandRights(keys, tables).allow(command) ? null : V3Error.PERMISSION_DENIED;
     }
 
     /// Why the identity may not read all keys of a range; null if it may.

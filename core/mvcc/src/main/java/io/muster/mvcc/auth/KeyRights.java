@@ -2,6 +2,7 @@ package io.muster.mvcc.auth;
 
 import com.google.protobuf.ByteString;
 import io.muster.mvcc.api.KeyRange;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param granted the names of the user's roles
 record KeyRights(List<String> granted, Map<String, RoleRanges> roles) {
+    boolean hasEmptyStartKey() {
+        return granted.stream().map(roles::get).anyMatch(role -> role != null && role.hasEmptyStartKey());
+    }
+
+    /// See [RoleRanges#withEmptyStartKeys].
+    KeyRights withEmptyStartKeys() {
+        Map<String, RoleRanges> wider = new HashMap<>();
+        for (String name : granted) {
+            RoleRanges role = roles.get(name);
+            if (role != null) {
+                wider.put(name, role.withEmptyStartKeys());
+            }
+        }
+        return new KeyRights(granted, wider);
+    }
+
     boolean mayRead(KeyRange range) {
         return covers(range, false);
     }

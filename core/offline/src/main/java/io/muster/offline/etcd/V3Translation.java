@@ -14,6 +14,7 @@ import io.muster.grpc.v3.LeaseGrantRequest;
 import io.muster.grpc.v3.Permission;
 import io.muster.member.v3.V3Settings;
 import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.auth.EtcdVersionField;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -36,7 +37,7 @@ record V3Translation(int version) {
             if (request.isEmpty()) {
                 return List.of();
             }
-            V3Command.Builder command = V3Command.newBuilder().setEtcdVersion(version);
+            V3Command.Builder command = V3Command.newBuilder().setEtcdVersion(EtcdVersionField.of(version));
             ProtoFields header = request.get().header();
             command.getIdentityBuilder().setUser(header.text(2)).setAuthRevision(header.number(3));
             fill(command, request.get().kind(), request.get().body());

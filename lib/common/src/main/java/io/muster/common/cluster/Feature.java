@@ -32,6 +32,8 @@ public enum Feature {
     /// Members of earlier releases would serve beside a successor.
     AUTOMATIC_RESTORE(5, "a restore without a command"),
     APPEND_ONLY_BACKUP(5, "[backups into write-once buckets](continuous-backup.md#write-once-buckets)"),
+    /// The log denies a write that only a permission with an empty start key covers.
+    EMPTY_START_KEY(5),
     CLIENT_RECORD(5, "request limits, the list of issued certificates, and reserved keys"),
 
     // These concern only one link, so they follow the version that its peer announces, not the cluster's.
