@@ -45,8 +45,9 @@ class SnapshotCodecTest {
     void aSmallerHistoryKeepsTheNewest() {
         var smaller = new Store(2);
         smaller.restore(SnapshotCodec.decode(StoreImages.encode(filled().image())));
+        // Neither 9 nor 10 has an event, so the mark that keys have changed precedes them.
         assertEquals(
-                List.of(9L, 10L),
+                List.of(8L, 9L, 10L),
                 smaller.image().history().stream().map(slot -> slot.index()).toList());
     }
 

@@ -2,9 +2,9 @@ package io.muster.mvcc.auth;
 
 import com.google.protobuf.ByteString;
 import io.muster.mvcc.api.KeyRange;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The keys that the roles of one user cover together.
@@ -17,7 +17,7 @@ record KeyRights(List<String> granted, Map<String, RoleRanges> roles) {
 
     /// See [RoleRanges#withEmptyStartKeys].
     KeyRights withEmptyStartKeys() {
-        Map<String, RoleRanges> wider = new HashMap<>();
+        Map<String, RoleRanges> wider = new TreeMap<>();
         for (String name : granted) {
             RoleRanges role = roles.get(name);
             if (role != null) {

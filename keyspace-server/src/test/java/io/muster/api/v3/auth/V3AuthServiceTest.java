@@ -45,6 +45,7 @@ import io.muster.grpc.v3.AuthUserRevokeRoleRequest;
 import io.muster.grpc.v3.LeaseLeasesRequest;
 import io.muster.grpc.v3.LeaseTimeToLiveRequest;
 import io.muster.grpc.v3.LeaseTimeToLiveResponse;
+import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.WatchRequest;
 import io.muster.grpc.v3.WatchResponse;
 import io.muster.host.loop.Scheduler;
@@ -371,6 +372,29 @@ class V3AuthServiceTest {
                     root.error(request(AuthRoleGrantPermissionRequest.class, "name: 'vera' perm { " + range + " }")));
         }
         call(root, AuthRoleGrantPermissionRequest.class, "name: 'vera' perm { key: 'b' range_end: '\\0' }");
+    }
+
+    @Test
+    void emptyStartKeyPermitsNoWriteBelowClusterVersion5(@TempDir Path dir) throws StartFailure {
+        try (var old = new V3Cluster(TestCluster.startStableAt(4, dir, 1, 10_000), AuthCalls.settings())) {
+            long id = old.members().awaitLeader();
+            TestClient client = old.client(id);
+            addUser(client, "eve");
+            // Only mode 3.4 accepts this grant from a client.
+            String grant = "auth { role_grant_permission { name: 'eve' perm { permType: READWRITE range_end: 'z' } } }";
+            assertTrue(
+                    old.members()
+                                    .member(id)
+                                    .v3()
+                                    .propose(request(V3Command.class, grant))
+                                    .join()
+                            instanceof Result.Ok);
+            AuthCalls.enable(client);
+            TestClient eve = login(client, "eve", "pw");
+            eve.put("eve", "1");
+            assertEquals(V3Error.PERMISSION_DENIED, eve.error(request(PutRequest.class, "key: 'a'")));
+            assertEquals(V3Error.PERMISSION_DENIED, eve.error(get("a")));
+        }
     }
 
     @Test
