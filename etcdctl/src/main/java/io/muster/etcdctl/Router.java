@@ -54,7 +54,7 @@ final class Router {
             if (SecretVerbs.GROUPS.contains(v3Program().firstWord(args))) {
                 return SecretVerbs.target(List.of(), exact(args), env, terminal);
             }
-            return isV3(e) ? v3() : incorrectUsage(e, Help.program(), "-timeout");
+            return isV3(e) ? v3() : incorrectUsage(e, Help.program(V3Verbs.all(terminal)), "-timeout");
         }
         if (line.isSet(GlobalOptions.VERSION)) {
             return show(VERSION);
@@ -259,7 +259,7 @@ final class Router {
             return v3Help(words);
         }
         List<Verb> verbs = VerbTable.ALL;
-        String text = Help.program();
+        String text = "";
         String path = "";
         for (String word : words) {
             if (isHelp(word)) {
@@ -274,7 +274,7 @@ final class Router {
             text = Help.verb(path, verb);
             verbs = verb instanceof Verb.Group group ? group.verbs() : List.of();
         }
-        return show(text);
+        return show(path.isEmpty() ? Help.program(V3Verbs.all(terminal)) : text);
     }
 
     private Target v3Help(List<String> words) {

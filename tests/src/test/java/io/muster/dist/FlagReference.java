@@ -134,13 +134,17 @@ final class FlagReference {
         HelpText help = ProgramHelp.etcdctl(Map.of(), "help");
         blocks.add("## etcdctl");
         paragraph(help.firstLine());
+        blocks.add(
+                "These are the options and commands for v2. [Those for v3](#etcdctl-with-etcdctl_api3) follow them.");
         usage(help.section("Usage:").text());
-        etcdctlOptions(help);
+        etcdctlOptions(help, " for v2");
         paragraph("Options take precedence over environment variables. "
-                + help.from("Exit codes:").firstLine());
-        for (Entry command : help.commands()) {
-            if (!command.names().equals("help")) {
-                etcdctlCommand(command.names(), "###");
+                + help.from("Exit codes for v2:").firstLine());
+        for (String heading : List.of("Commands for v2:", "Commands for both:")) {
+            for (Entry command : help.commands(heading)) {
+                if (!command.names().equals("help")) {
+                    etcdctlCommand(command.names(), "###");
+                }
             }
         }
 
@@ -148,7 +152,7 @@ final class FlagReference {
         blocks.add("### etcdctl with ETCDCTL_API=3");
         paragraph(v3.firstLine());
         usage(v3.section("Usage:").text());
-        etcdctlOptions(v3);
+        etcdctlOptions(v3, "");
         paragraph(v3.from("Exit codes:").firstLine());
         for (Entry command : v3.commands()) {
             v3Command(command.names());
@@ -169,11 +173,12 @@ final class FlagReference {
         }
     }
 
-    private void etcdctlOptions(HelpText help) {
-        List<String> variables = List.of(help.from("Environment:").text().split("\\W+", -1));
+    private void etcdctlOptions(HelpText help, String api) {
+        List<String> variables =
+                List.of(help.from("Environment" + api + ":").text().split("\\W+", -1));
         table(
                 "Flag",
-                help.section("Options:").entries(HelpText.ETCDCTL),
+                help.section("Options" + api + ":").entries(HelpText.ETCDCTL),
                 variable("ETCDCTL_").andThen(name -> variables.contains(name) ? name : ""));
     }
 

@@ -96,7 +96,11 @@ record HelpText(String text) {
     }
 
     List<Entry> commands() {
-        return section("Commands:").entries(COMMAND);
+        return commands("Commands:");
+    }
+
+    List<Entry> commands(String heading) {
+        return section(heading).entries(COMMAND);
     }
 
     /// Fails on an indented line that does not fit the layout, so that no flag is silently left out.

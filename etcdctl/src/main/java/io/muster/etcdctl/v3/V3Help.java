@@ -32,6 +32,9 @@ final class V3Help {
                     .append(". Options take precedence.\n")
                     .append("Exit codes: 0 success, 1 error, 2 connection or login failed, 3 invalid input,")
                     .append(" 4 unsupported value, 5 interrupted, 128 bad arguments.\n");
+            if (program.equals("etcdctl")) {
+                text.append("For the commands of the v2 API, run: ETCDCTL_API=2 etcdctl help\n");
+            }
         }
         return text.toString();
     }
