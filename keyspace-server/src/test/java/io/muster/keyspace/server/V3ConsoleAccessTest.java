@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.testing.Eventually;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,6 +128,58 @@ class V3ConsoleAccessTest {
 
         browser.logIn(303, "root", "v2");
         assertShows(browser.get(200, "/kv/key?key=/private/a"), "hunter2");
+    }
+
+    @Test
+    void frontPageShowsTheStoreOnlyToAdministrators() throws Exception {
+        servers.start(place, "--compat=2.3", "--bcrypt-cost=4", "--quota-backend-bytes=1048576");
+        Eventually.await("a write", () -> servers.put(place, "/a", "1") / 100 == 2);
+        assertShows(browser.get(200, "/"), "<dt>v3 store</dt><dd>No data<", "<dd>No continuous backup<");
+        assertFalse(servers.get(place.clientUrl() + "/metrics").body().contains("etcd_mvcc_"), "v3 is not loaded");
+
+        long revision = browser.put("/large", "x".repeat(300 << 10));
+        assertShows(
+                browser.get(200, "/"),
+                "<dt>v3 revision</dt><dd>" + revision + "<",
+                "300.1 KiB in use",
+                "1.0 MiB, 29% used");
+
+        enableV3();
+        String page = browser.get(200, "/");
+        assertShows(page, "href=\"/log-in\">log in<");
+        assertFalse(page.contains("<dt>v3") || page.contains("<dt>Quota") || page.contains("<dt>Backup"), page);
+        expect(303, browser.post("/log-in", "name", "root", "password", "roots"));
+        assertShows(browser.get(200, "/"), "<dt>v3 revision");
+    }
+
+    @Test
+    void frontPageWithoutV2ShowsTheStoreOnlyToUsers() throws Exception {
+        servers.start(place, "--compat=3.4", "--enable-v2=false", "--bcrypt-cost=4");
+        Eventually.await(
+                "the v3 API",
+                () -> browser.attempt("kv/range", "{'key':'YQ=='}").statusCode() == 200);
+        assertShows(browser.get(200, "/"), "<dt>v3 revision</dt><dd>1<", "<dt>Quota</dt><dd>None<");
+
+        enableV3();
+        String page = browser.get(200, "/");
+        assertShows(page, "href=\"/kv\">log in<");
+        assertFalse(page.contains("<dt>v3"), page);
+        browser.logIn(303, "ann", "anns");
+        assertShows(browser.get(200, "/"), "<dt>v3 revision");
+    }
+
+    @Test
+    void frontPageShowsNoAgeUntilThereIsABackup(@TempDir Path root) throws Exception {
+        KeyspaceServer first = servers.start(place);
+        Eventually.await("a write", () -> servers.put(place, "/a", "1") / 100 == 2);
+        first.close();
+        Path obstacle = Files.createFile(root.resolve("obstacle"));
+        servers.start(place, "--backup-url=" + obstacle.resolve("backup"), "--backup-max-lag=1s");
+        Eventually.await("the lack of a backup", () -> browser.get(200, "/").contains("<dd>No complete backup seen<"));
+
+        Files.delete(obstacle);
+        Files.createDirectories(obstacle.resolve("backup"));
+        Eventually.await("the age", () -> browser.get(200, "/").matches("(?s).*Backup age</dt><dd>\\d+ s<.*"));
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.Locale;
 /// @param state `complete` when all is well, `waiting` when a member is missing, `broken` when nothing can be written
 ///     or members have diverged
 /// @param word the state in a word for people
+/// @param store empty if the visitor may not see these facts
 record ClusterPart(
         String state,
         String word,
@@ -17,6 +18,7 @@ record ClusterPart(
         String explanation,
         String clusterId,
         String lastChange,
+        List<StoreFacts.Fact> store,
         List<MemberRow> members,
         List<Problem> findings) {
     /// @param hasLeader whether the group has one
@@ -44,8 +46,13 @@ record ClusterPart(
                 state.explanation(),
                 Long.toHexString(clusterId),
                 String.format(Locale.ROOT, "%,d", lastChange),
+                List.of(),
                 members,
                 findings);
+    }
+
+    ClusterPart withStore(List<StoreFacts.Fact> facts) {
+        return new ClusterPart(state, word, headline, explanation, clusterId, lastChange, facts, members, findings);
     }
 
     private record State(String state, String word, String headline, String explanation) {}

@@ -21,6 +21,7 @@ import io.muster.member.MemberStores;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -43,6 +44,7 @@ public final class Console implements AutoCloseable {
     private final MemberStores member;
     private final Assets assets = new Assets();
     private final Overview overview;
+    private final StoreFacts store;
     private final KeyPages keys;
     private final FormWrites writes;
     private final PageSender pages;
@@ -52,11 +54,11 @@ public final class Console implements AutoCloseable {
     private final Template changing;
 
     /// @param cors the other pages that may send forms
-    /// @param v3 whether the member has pages for v3 keys
-    public Console(MemberStores member, Doorkeeper doorkeeper, PortUsage usage, Cors cors, boolean v3) {
+    public Console(MemberStores member, Doorkeeper doorkeeper, PortUsage usage, Cors cors, StoreFacts store) {
         this.member = member;
         this.cors = cors;
-        this.v3 = v3;
+        this.v3 = store.settings().enabled();
+        this.store = store;
         this.doorkeeper = doorkeeper;
         this.overview = new Overview(member);
         this.keys = new KeyPages(member, assets, v3);
@@ -84,12 +86,13 @@ public final class Console implements AutoCloseable {
             PageFields query = PageFields.of(RequestTarget.of(request).query());
             if (!refuses(path, query, response, callback)) {
                 Visitor visitor = doorkeeper.visitor(request);
+                Supplier<Doorkeeper.Standing> standing = doorkeeper.standing(request);
                 PageSender.later(request, response, callback, () -> {
                     if (AcceptHeader.follows(request.getHeaders())) {
-                        live.follow(updates(path, query, visitor), request, response, callback);
+                        live.follow(updates(path, query, visitor, standing), request, response, callback);
                     } else {
                         prepare(path);
-                        pages.build(() -> framed(page(path, query, visitor)), response, callback);
+                        pages.build(() -> framed(page(path, query, visitor, standing)), response, callback);
                     }
                 });
             }
@@ -162,9 +165,9 @@ public final class Console implements AutoCloseable {
         }
     }
 
-    private ConsolePage page(String path, PageFields query, Visitor visitor) {
+    private ConsolePage page(String path, PageFields query, Visitor visitor, Supplier<Doorkeeper.Standing> standing) {
         if (path.equals("/")) {
-            ClusterPart cluster = overview.latest();
+            ClusterPart cluster = overview.latest().withStore(standing.get().administrator() ? store.now() : List.of());
             String title = cluster.headline() + " – Muster";
             return new ConsolePage(
                     200, assets, v3, title, cluster.headline() + ".", "/", visitor, cluster, null, null, null, null);
@@ -178,7 +181,7 @@ public final class Console implements AutoCloseable {
                 status, assets, v3, "Log in – Muster", "", fields.get("back"), visitor, null, null, null, null, entry);
     }
 
-    private LiveSource updates(String path, PageFields query, Visitor visitor) {
+    private LiveSource updates(String path, PageFields query, Visitor visitor, Supplier<Doorkeeper.Standing> standing) {
         // To search again and again at each change would cost too much.
         boolean isWatched = isKey(path) && query.get("search").isEmpty();
         return new LiveSource() {
@@ -194,7 +197,7 @@ public final class Console implements AutoCloseable {
 
             @Override
             public Optional<PageUpdate> now() {
-                ConsolePage page = page(path, query, visitor);
+                ConsolePage page = page(path, query, visitor, standing);
                 return Optional.of(new PageUpdate(page.title(), page.announcement(), changing, page));
             }
 

@@ -21,12 +21,16 @@ record Expiry(String exact, long left) {
 
     /// The time left for people, as `span` of the script has it.
     String shown() {
-        if (left < 2 * MINUTE) {
-            return Math.max(0, left) + " s";
+        return span(left);
+    }
+
+    static String span(long seconds) {
+        if (seconds < 2 * MINUTE) {
+            return Math.max(0, seconds) + " s";
         }
-        if (left < 2 * HOUR) {
-            return left / MINUTE + " min";
+        if (seconds < 2 * HOUR) {
+            return seconds / MINUTE + " min";
         }
-        return left < 2 * DAY ? left / HOUR + " h" : left / DAY + " days";
+        return seconds < 2 * DAY ? seconds / HOUR + " h" : seconds / DAY + " days";
     }
 }

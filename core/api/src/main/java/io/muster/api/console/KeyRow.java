@@ -4,6 +4,7 @@ import io.muster.http.page.Excerpt;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
 import io.muster.keyspace.store.Survey;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,8 @@ record KeyRow(
         String note,
         String excerpt,
         @Nullable Expiry expiry) {
+    private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
+
     private static final int EXCERPT_MAX = 100;
 
     /// @param listed the directory whose list this is in; the name begins there
@@ -43,5 +46,13 @@ record KeyRow(
     /// The beginning of a value, on one line.
     static String excerpt(String value) {
         return Excerpt.of(value, EXCERPT_MAX).replaceAll("\\s+", " ").strip();
+    }
+
+    static String size(long bytes) {
+        if (bytes < 1024) {
+            return count(bytes, "byte");
+        }
+        int unit = Math.min(UNITS.size(), (63 - Long.numberOfLeadingZeros(bytes)) / 10);
+        return String.format(Locale.ROOT, "%.1f %s", (double) bytes / (1L << (10 * unit)), UNITS.get(unit - 1));
     }
 }

@@ -16,7 +16,7 @@ record V3Change(long revision, String href, String what, String note, ValueDiff 
                 change.revision(),
                 V3Links.toRevision(key, change.revision()),
                 after == null ? "deleted" : after.number() == 1 ? "created" : "modified",
-                after == null ? "" : V3Value.size(after.valueBytes()) + leaseChange(change.before(), after),
+                after == null ? "" : KeyRow.size(after.valueBytes()) + leaseChange(change.before(), after),
                 diff(change, linesMax));
     }
 

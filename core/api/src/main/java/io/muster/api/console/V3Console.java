@@ -7,6 +7,8 @@ import io.muster.grpc.v3.AuthenticateRequest;
 import io.muster.grpc.v3.AuthenticateResponse;
 import io.muster.grpc.v3.MemberListRequest;
 import io.muster.grpc.v3.MemberListResponse;
+import io.muster.grpc.v3.StatusRequest;
+import io.muster.grpc.v3.StatusResponse;
 import io.muster.http.page.Assets;
 import io.muster.http.page.Page;
 import io.muster.http.page.PageSender;
@@ -21,6 +23,7 @@ import io.muster.http.server.RouteHandler;
 import io.muster.member.MemberStores;
 import io.muster.mvcc.api.Result;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +44,7 @@ public final class V3Console implements RouteHandler {
     private final Cors cors;
     private final BooleanSupplier v2;
     private final Overview overview;
+    private final StoreFacts store;
     private final SessionCookies<Login> sessions;
     private final PageSender pages;
     private final Assets assets = new Assets();
@@ -55,10 +59,12 @@ public final class V3Console implements RouteHandler {
 
     /// @param cors the other pages that may send forms
     /// @param v2 whether the member has pages for v2 keys
-    public V3Console(MemberStores member, V3Port port, PortUsage usage, Cors cors, BooleanSupplier v2) {
+    public V3Console(
+            MemberStores member, V3Port port, PortUsage usage, Cors cors, BooleanSupplier v2, StoreFacts store) {
         this.port = port;
         this.cors = cors;
         this.v2 = v2;
+        this.store = store;
         this.overview = new Overview(member);
         this.sessions = new SessionCookies<>("muster-v3", member.id());
         // With turns of their own, pages that wait for a quorum do not delay the page that explains why.
@@ -94,10 +100,16 @@ public final class V3Console implements RouteHandler {
                         "etcdserverpb.Cluster/MemberList",
                         MemberListRequest.getDefaultInstance(),
                         MemberListResponse.class)
-                .map(_ -> overview.now())
+                .map(_ -> overview.now().withStore(mayReadStatus(visit) ? store.now() : List.of()))
                 .map(cluster -> new V3View(200, "v3-members", cluster.headline(), cluster));
         V3View view = V3Refusal.unless(members, visit, V3ConsoleRoutes.PREFIX);
         pages.send(framed(view, visit, Banner.Section.MEMBERS), exchange.response(), exchange.callback());
+    }
+
+    // In some modes, anyone may list the members.
+    private static boolean mayReadStatus(V3Visit visit) {
+        return visit.call("etcdserverpb.Maintenance/Status", StatusRequest.getDefaultInstance(), StatusResponse.class)
+                instanceof Result.Ok;
     }
 
     private void show(V3Visit visit, Exchange exchange) {

@@ -12,7 +12,7 @@ record V3Held(long modified, long created, long version, String size, String lea
                 version.mod(),
                 version.create(),
                 version.number(),
-                V3Value.size(version.valueBytes()),
+                KeyRow.size(version.valueBytes()),
                 lease(version),
                 V3Value.of(version));
     }

@@ -59,7 +59,7 @@ record V3PrefixPart(
         return new Row(
                 link,
                 value != null && isText ? KeyRow.excerpt(value.toStringUtf8()) : "",
-                V3Value.size(version.valueBytes())
+                KeyRow.size(version.valueBytes())
                         + (value != null && !isText ? ", binary" : "")
                         + (version.lease() == 0 ? "" : ", leased"));
     }

@@ -30,9 +30,9 @@ record V3SpacePart(
         static Figures of(SpaceScan.Space space) {
             return new Figures(
                     String.format(Locale.ROOT, "%,d", space.keys()),
-                    V3Value.size(space.liveBytes()),
-                    V3Value.size(space.historyBytes()),
-                    V3Value.size(space.bytes()));
+                    KeyRow.size(space.liveBytes()),
+                    KeyRow.size(space.historyBytes()),
+                    KeyRow.size(space.bytes()));
         }
     }
 

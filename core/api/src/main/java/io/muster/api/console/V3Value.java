@@ -15,7 +15,6 @@ record V3Value(boolean binary, String text, String cut, List<ValueFormat> format
 
     private static final int DUMP_BYTES_MAX = 16 << 10;
     private static final int DUMP_WIDTH = 16;
-    private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
 
     static V3Value of(KeyVersion version) {
         ByteString value = version.value() == null ? ByteString.EMPTY : version.value();
@@ -52,14 +51,6 @@ record V3Value(boolean binary, String text, String cut, List<ValueFormat> format
             start--;
         }
         return start;
-    }
-
-    static String size(long bytes) {
-        if (bytes < 1024) {
-            return KeyRow.count(bytes, "byte");
-        }
-        int unit = Math.min(UNITS.size(), (63 - Long.numberOfLeadingZeros(bytes)) / 10);
-        return String.format(Locale.ROOT, "%.1f %s", (double) bytes / (1L << (10 * unit)), UNITS.get(unit - 1));
     }
 
     private static String dump(ByteString value) {

@@ -12,6 +12,7 @@ import io.muster.api.clients.ClientSurvey;
 import io.muster.api.console.ClientsConsole;
 import io.muster.api.console.Console;
 import io.muster.api.console.ConsoleRoutes;
+import io.muster.api.console.StoreFacts;
 import io.muster.api.console.V3Console;
 import io.muster.api.console.V3ConsoleRoutes;
 import io.muster.api.keys.ClientSettings;
@@ -58,6 +59,7 @@ public final class ClientApi implements AutoCloseable {
     private final StatusApi status;
     private final ProbesApi probes;
     private final MonitoringApi monitoring;
+    private final StoreFacts storeFacts;
     private final ClientSettings settings;
     private final Optional<SecretSettings> secret;
     private final Runnable closeRevoked;
@@ -110,6 +112,7 @@ public final class ClientApi implements AutoCloseable {
         this.status = new StatusApi(member, quorum, health, emulation);
         this.probes = new ProbesApi(quorum, health);
         this.monitoring = new MonitoringApi(member, authenticator, clock, meters);
+        this.storeFacts = new StoreFacts(member, v3.settings(), meters);
         this.settings = settings;
         this.secret = secret;
         this.closeRevoked = closeRevoked;
@@ -307,7 +310,7 @@ public final class ClientApi implements AutoCloseable {
 
     private synchronized RouteHandler v3Console() {
         if (v3Console == null) {
-            v3Console = new V3Console(member, v3, usage, new Cors(settings.corsOrigins()), v2::isOpen);
+            v3Console = new V3Console(member, v3, usage, new Cors(settings.corsOrigins()), v2::isOpen, storeFacts);
         }
         return v3Console;
     }
@@ -315,12 +318,7 @@ public final class ClientApi implements AutoCloseable {
     // Made for the first browser: what it needs takes a member several MB.
     private synchronized Console console() {
         if (console == null) {
-            console = new Console(
-                    member,
-                    sessions(),
-                    usage,
-                    new Cors(settings.corsOrigins()),
-                    v3.settings().enabled());
+            console = new Console(member, sessions(), usage, new Cors(settings.corsOrigins()), storeFacts);
         }
         return console;
     }

@@ -65,6 +65,11 @@ final class BackupHealth {
                 () -> age().toMillis() / 1e3,
                 meters);
         ProcessMeters.gauge(
+                "muster_backup_restorable",
+                "Whether this member has seen a restorable state since its start.",
+                () -> newest == null ? 0 : 1,
+                meters);
+        ProcessMeters.gauge(
                 "muster_backup_conflicting_timelines",
                 "Timelines with writes that this cluster lacks, or that a restore would take in place of its own.",
                 () -> rivalCount,
