@@ -105,7 +105,7 @@ class EdgeTest {
                     refused.headers().firstValue("Content-Type").orElseThrow());
             assertEquals(200, sendFrom(service, "203.0.113.8").statusCode());
             String metrics = service.get("/metrics").body();
-            assertTrue(metrics.contains("muster_discovery_refused_requests_total{limit=\"rate\"} 1.0"), metrics);
+            assertTrue(metrics.contains("muster_discovery_refused_requests_total{limit=\"rate\"} 1\n"), metrics);
         }
     }
 

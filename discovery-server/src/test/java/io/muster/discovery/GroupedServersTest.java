@@ -124,8 +124,8 @@ class GroupedServersTest {
                 .contains("\nmuster_cluster_version " + ClusterRecord.LATEST_VERSION));
 
         String metrics = SERVICES.getFirst().get("/metrics").body();
-        assertTrue(metrics.contains("muster_diverged_members{reason=\"data\"} 0.0"), metrics);
-        assertTrue(metrics.contains("muster_diverged_members{reason=\"history\"} 0.0"), metrics);
+        assertTrue(metrics.contains("muster_diverged_members{reason=\"data\"} 0\n"), metrics);
+        assertTrue(metrics.contains("muster_diverged_members{reason=\"history\"} 0\n"), metrics);
     }
 
     @Test

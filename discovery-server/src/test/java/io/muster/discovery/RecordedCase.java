@@ -96,7 +96,7 @@ final class RecordedCase {
     private String metric(JsonNode step) throws IOException, InterruptedException {
         String labels = "\\{code=\"" + step.at("/labels/code").asText() + "\",method=\""
                 + step.at("/labels/method").asText() + "\"} ";
-        Matcher line = Pattern.compile("(?m)^" + step.get("name").asText() + labels + "(\\d+)(\\.0)?$")
+        Matcher line = Pattern.compile("(?m)^" + step.get("name").asText() + labels + "(\\d+)$")
                 .matcher(service.get("/metrics").body());
         return line.find() ? line.group(1) : "0";
     }

@@ -105,15 +105,15 @@ class V3LimitsTest {
             try (V3Watch watch = V3Watch.on(keys.channel())) {
                 assertFalse(create(watch).getCanceled());
                 assertFalse(create(watch).getCanceled());
-                assertTrue(service.get("/metrics").body().contains("muster_discovery_open_waits 2.0"));
+                assertTrue(service.get("/metrics").body().contains("muster_discovery_open_waits 2\n"));
             }
 
             var _ = Eventually.await(
                     "no watches",
                     Duration.ofMinutes(1),
                     () -> service.get("/metrics").body(),
-                    metrics -> metrics.contains("muster_discovery_open_waits 0.0")
-                            && metrics.contains("muster_limit_used{limit=\"grpc-call-bytes\"} 0.0"));
+                    metrics -> metrics.contains("muster_discovery_open_waits 0\n")
+                            && metrics.contains("muster_limit_used{limit=\"grpc-call-bytes\"} 0\n"));
         }
     }
 

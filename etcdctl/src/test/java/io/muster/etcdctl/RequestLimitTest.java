@@ -255,14 +255,14 @@ class RequestLimitTest {
     /// Repeats a request until it waits for its error without any memory.
     private static void assertLateRefusal(
             HttpClient observer, String url, Supplier<CompletableFuture<Boolean>> attempt) {
-        List<String> free = List.of(
-                "muster_limit_used{limit=\"body-bytes\"} 0.0", "muster_limit_used{limit=\"v3-body-bytes\"} 0.0");
+        List<String> free =
+                List.of("muster_limit_used{limit=\"body-bytes\"} 0", "muster_limit_used{limit=\"v3-body-bytes\"} 0");
         Eventually.await("a late refusal", () -> {
             var refused = Stream.generate(attempt).limit(3).toList();
             boolean seen = false;
             while (!seen && !refused.stream().allMatch(CompletableFuture::isDone)) {
                 List<String> now = metrics(observer, url);
-                seen = now.containsAll(free) && !now.contains("muster_throttle_waiting_requests 0.0");
+                seen = now.containsAll(free) && !now.contains("muster_throttle_waiting_requests 0");
             }
             return refused.stream().map(CompletableFuture::join).toList().contains(true) && seen;
         });

@@ -196,7 +196,9 @@ class ArchitectureTest {
     void coresDoNoIo() {
         // a URI is only a value
         forbid(CORE, nameMatching("java\\.(io\\.File|nio\\.file\\.|nio\\.channels\\.|net\\.(?!URI)).*"));
-        forbid(in("cloud-config"), in("common").and(not(resideInAnyPackage("..common.etcd", "..common.flags"))));
+        forbid(
+                in("cloud-config"),
+                in("common").and(not(resideInAnyPackage("..common.bytes", "..common.etcd", "..common.flags"))));
         forbid(in("keyspace").or(SHARED), in("common").and(not(SHARED)));
         // parsers may read a stream that the caller opened
         forbid(

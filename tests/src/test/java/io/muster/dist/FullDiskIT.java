@@ -50,7 +50,7 @@ class FullDiskIT {
             Reply health = client.get("/health");
             assertEquals(503, health.status());
             assertTrue(health.body().contains("no space left for "), health::toString);
-            assertTrue(client.get("/metrics").body().contains("muster_writes_refused 1.0"));
+            assertTrue(client.get("/metrics").body().contains("muster_writes_refused 1\n"));
             disk.free();
             awaitWrites(client);
             assertEquals("again", watch.join().json().path("node").path("value").asText());

@@ -87,7 +87,7 @@ class ScriptsIT {
                         client.get("/metrics")
                                 .body()
                                 .contains(
-                                        "grpc_server_started_total{grpc_method=\"Put\",grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 0.0"));
+                                        "grpc_server_started_total{grpc_method=\"Put\",grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 0\n"));
 
                 var reply = channel.call(PutRequest.newBuilder()
                                 .setKey(ByteString.copyFromUtf8("a"))

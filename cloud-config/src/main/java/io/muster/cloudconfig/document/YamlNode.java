@@ -1,6 +1,7 @@
 package io.muster.cloudconfig.document;
 
 import io.muster.cloudconfig.report.Position;
+import io.muster.common.bytes.GoNumbers;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -64,7 +65,7 @@ public sealed interface YamlNode {
             }
             OptionalDouble fraction = YamlScalars.fraction(key);
             return fraction.isPresent()
-                    ? Optional.of("float64=" + YamlScalars.print(fraction.getAsDouble()))
+                    ? Optional.of("float64=" + GoNumbers.print(fraction.getAsDouble()))
                     : Optional.empty();
         }
     }

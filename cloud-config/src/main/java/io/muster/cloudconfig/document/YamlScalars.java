@@ -1,6 +1,5 @@
 package io.muster.cloudconfig.document;
 
-import java.math.BigDecimal;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -13,7 +12,6 @@ public final class YamlScalars {
             Pattern.compile("([-+]?)(?:0x([0-9a-fA-F_]+)|0b([01_]+)|0([0-7_]+)|(0|[1-9][0-9_]*))");
     private static final Pattern FRACTION =
             Pattern.compile("[-+]?(?:[0-9][0-9_]*(?:\\.[0-9_]*)?|\\.[0-9][0-9_]*)(?:[eE][-+]?[0-9]+)?");
-    private static final int FIRST_POWER_WITH_EXPONENT = 6;
 
     private YamlScalars() {}
 
@@ -61,30 +59,5 @@ public final class YamlScalars {
                         : OptionalDouble.empty();
             }
         };
-    }
-
-    /// The shortest form of a fraction, like `%v` in Go: 3.0 is `3`, 1e6 is `1e+06`.
-    public static String print(double value) {
-        if (Double.isNaN(value)) {
-            return "NaN";
-        }
-        if (Double.isInfinite(value)) {
-            return value > 0 ? "+Inf" : "-Inf";
-        }
-        if (value == 0) {
-            return "0";
-        }
-        BigDecimal shortest = new BigDecimal(Double.toString(value)).stripTrailingZeros();
-        String digits = shortest.unscaledValue().abs().toString();
-        int exponent = digits.length() - 1 - shortest.scale();
-        if (exponent >= -4 && exponent < FIRST_POWER_WITH_EXPONENT) {
-            return shortest.toPlainString();
-        }
-        String mantissa = digits.length() == 1 ? digits : digits.charAt(0) + "." + digits.substring(1);
-        return (value < 0 ? "-" : "")
-                + mantissa
-                + "e"
-                + (exponent < 0 ? "-" : "+")
-                + "%02d".formatted(Math.abs(exponent));
     }
 }

@@ -1,10 +1,10 @@
 package io.muster.cloudconfig.rules;
 
 import io.muster.cloudconfig.document.Value;
-import io.muster.cloudconfig.document.YamlScalars;
 import io.muster.cloudconfig.schema.EtcdOptions;
 import io.muster.cloudconfig.schema.OptionSection;
 import io.muster.cloudconfig.schema.SecretOption;
+import io.muster.common.bytes.GoNumbers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +65,7 @@ public final class OptionValues {
             case Value.Text text -> text.value().stripTrailing();
             case Value.Flag flag -> Boolean.toString(flag.value());
             case Value.Whole whole -> Long.toString(whole.value());
-            case Value.Fraction fraction -> YamlScalars.print(fraction.value());
+            case Value.Fraction fraction -> GoNumbers.print(fraction.value());
             case Value.Items _ -> throw new IllegalStateException("an option is no list");
             case Value.Section _ -> throw new IllegalStateException("an option is no section");
         };

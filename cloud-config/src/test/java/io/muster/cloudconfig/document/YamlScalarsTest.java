@@ -2,6 +2,7 @@ package io.muster.cloudconfig.document;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.common.bytes.GoNumbers;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,6 @@ class YamlScalarsTest {
                         "+Inf",
                         Double.NaN,
                         "NaN")
-                .forEach((value, text) -> assertEquals(text, YamlScalars.print(value)));
+                .forEach((value, text) -> assertEquals(text, GoNumbers.print(value)));
     }
 }

@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.muster.common.bytes.MetricsText;
 import io.muster.host.process.ProcessMeters;
 import java.time.Duration;
 import java.util.Locale;
@@ -18,7 +19,6 @@ import java.util.function.LongSupplier;
 /// be used from any thread.
 public final class Metrics {
     private static final String LIMIT = "limit";
-    private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     // Clients can invent methods, and a label must have few values.
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS");
@@ -83,8 +83,8 @@ public final class Metrics {
     /// Answers with all metrics as text.
     void answer(Context context) {
         long begun = System.nanoTime();
-        String text = meters.scrape(CONTENT_TYPE);
-        context.contentType(CONTENT_TYPE).result(text);
+        String text = MetricsText.withGoNumbers(meters.scrape(MetricsText.CONTENT_TYPE));
+        context.contentType(MetricsText.CONTENT_TYPE).result(text);
         String method = label(context.method().name()).toLowerCase(Locale.ROOT);
         scrapes.count(context, method, text, Duration.ofNanos(System.nanoTime() - begun));
     }

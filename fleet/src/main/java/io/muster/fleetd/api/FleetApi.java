@@ -4,6 +4,7 @@ import io.muster.common.admission.Audience;
 import io.muster.common.admission.Body;
 import io.muster.common.admission.Route;
 import io.muster.common.admission.RouteTable;
+import io.muster.common.bytes.MetricsText;
 import io.muster.fleet.plan.ScheduledUnit;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Machines;
@@ -95,7 +96,8 @@ public final class FleetApi {
                 table,
                 "/metrics",
                 NONE,
-                onlyGet((api, _) -> new ApiAnswer(200, "text/plain; version=0.0.4", api.metrics.get())));
+                onlyGet((api, _) ->
+                        new ApiAnswer(200, "text/plain; version=0.0.4", MetricsText.withGoNumbers(api.metrics.get()))));
         add(table, "/*", NONE, (_, _) -> ApiAnswer.error(404, ""));
         return table;
     }

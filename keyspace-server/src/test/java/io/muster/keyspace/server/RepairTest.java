@@ -224,7 +224,7 @@ class RepairTest {
 
         members.set(0, start(0));
         assertTrue(get(0, "/health").contains("ALARM CORRUPT"));
-        assertTrue(get(0, "/metrics").contains("\nmuster_data_damaged 1.0"));
+        assertTrue(get(0, "/metrics").contains("\nmuster_data_damaged 1\n"));
         Eventually.await("a write", () -> servers.put(places.getFirst(), "/later", "v") / 100 == 2);
 
         flip(blob, Files.size(blob) / 2);

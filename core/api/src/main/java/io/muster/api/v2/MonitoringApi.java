@@ -3,6 +3,7 @@ package io.muster.api.v2;
 import io.javalin.http.Context;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.muster.common.admission.Audience;
+import io.muster.common.bytes.MetricsText;
 import io.muster.host.process.ProcessMeters;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.Routes;
@@ -13,7 +14,6 @@ import java.util.Map;
 
 /// The API for monitoring: `/metrics` and `/debug/vars`. Source: `admin_guide.md` of etcd 2.3.
 final class MonitoringApi {
-    private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final MemberStores member;
     private final Authenticator authenticator;
@@ -42,7 +42,9 @@ final class MonitoringApi {
 
     private void metrics(Context context) {
         locks.update();
-        context.status(200).contentType(CONTENT_TYPE).result(meters.scrape(CONTENT_TYPE));
+        context.status(200)
+                .contentType(MetricsText.CONTENT_TYPE)
+                .result(MetricsText.withGoNumbers(meters.scrape(MetricsText.CONTENT_TYPE)));
     }
 
     private void variables(Context context) {

@@ -56,7 +56,7 @@ class LargeResponseTest {
     @ParameterizedTest
     @ValueSource(strings = {"/v2/keys/a", "/v2/keys/a?wait=true&waitIndex=1"})
     void anUnreadResponseCountsUntilItsClientLeaves(String path) throws IOException {
-        String none = "muster_limit_used{limit=\"response-bytes\"} 0.0";
+        String none = "muster_limit_used{limit=\"response-bytes\"} 0\n";
         try (LocalServer server = LocalServer.start(new ManualClock());
                 WireClient client = new WireClient(server.uri("/"))) {
             client.exchange("PUT", "/v2/keys/a", "value=" + "<".repeat(32_000));

@@ -58,8 +58,8 @@ class FleetLockTest {
         send("pre-reboot", "b", "workers");
         assertTrue(get("/v2/keys/coreos.com/updateengine/rebootlock/semaphore").contains("[\\\"a\\\"]"));
         String metrics = get("/metrics");
-        assertTrue(metrics.contains("muster_reboot_lock_holders{group=\"\"} 1.0"), metrics);
-        assertTrue(metrics.contains("muster_reboot_lock_holders{group=\"workers\"} 1.0"), metrics);
+        assertTrue(metrics.contains("muster_reboot_lock_holders{group=\"\"} 1\n"), metrics);
+        assertTrue(metrics.contains("muster_reboot_lock_holders{group=\"workers\"} 1\n"), metrics);
     }
 
     @Test
@@ -78,17 +78,17 @@ class FleetLockTest {
     void ageIsThatOfTheCurrentHolder() throws IOException, InterruptedException {
         String age = "muster_reboot_lock_holder_age_seconds{group=\"\"} ";
         send("pre-reboot", "a", "default");
-        assertTrue(get("/metrics").contains(age + "0.0"));
+        assertTrue(get("/metrics").contains(age + "0\n"));
         clock.advance(Duration.ofMinutes(10));
-        assertTrue(get("/metrics").contains(age + "600.0"));
+        assertTrue(get("/metrics").contains(age + "600\n"));
 
         send("steady-state", "a", "default");
         send("pre-reboot", "b", "default");
-        assertTrue(get("/metrics").contains(age + "0.0"));
+        assertTrue(get("/metrics").contains(age + "0\n"));
         clock.advance(Duration.ofMinutes(1));
-        assertTrue(get("/metrics").contains(age + "60.0"));
+        assertTrue(get("/metrics").contains(age + "60\n"));
         send("steady-state", "b", "default");
-        assertTrue(get("/metrics").contains(age + "0.0"));
+        assertTrue(get("/metrics").contains(age + "0\n"));
     }
 
     @Test

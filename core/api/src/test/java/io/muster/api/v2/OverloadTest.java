@@ -263,7 +263,7 @@ class OverloadTest {
 
     private static void assertMetric(WireClient client, String line) throws IOException {
         String metrics = client.exchange("GET", "/metrics").body();
-        assertTrue(metrics.lines().anyMatch(each -> each.equals(line) || each.equals(line + ".0")), metrics);
+        assertTrue(metrics.lines().anyMatch(line::equals), metrics);
     }
 
     private static double metric(WireClient client, String name) throws IOException {

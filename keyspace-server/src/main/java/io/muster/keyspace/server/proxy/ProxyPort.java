@@ -12,6 +12,7 @@ import io.muster.api.v3.port.GrpcListener;
 import io.muster.common.admission.Audience;
 import io.muster.common.admission.Body;
 import io.muster.common.admission.Route;
+import io.muster.common.bytes.MetricsText;
 import io.muster.host.process.ProcessMeters;
 import io.muster.http.server.Gatekeeper;
 import io.muster.http.server.HttpServerSetup;
@@ -29,7 +30,6 @@ import java.util.stream.Collectors;
 
 /// The client port of a proxy, on any number of addresses.
 public final class ProxyPort implements AutoCloseable {
-    private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final ClusterEndpoints endpoints;
     private final PrometheusMeterRegistry meters;
@@ -125,7 +125,9 @@ public final class ProxyPort implements AutoCloseable {
     }
 
     private void showMetrics(Context context) {
-        context.status(200).contentType(METRICS_TYPE).result(meters.scrape(METRICS_TYPE));
+        context.status(200)
+                .contentType(MetricsText.CONTENT_TYPE)
+                .result(MetricsText.withGoNumbers(meters.scrape(MetricsText.CONTENT_TYPE)));
     }
 
     // Only this proxy knows whether it reaches every voter.

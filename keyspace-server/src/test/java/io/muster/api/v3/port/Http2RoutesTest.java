@@ -163,7 +163,7 @@ class Http2RoutesTest {
             }
             Eventually.await("the end of both watches", () -> send(request(port.uri("/metrics")))
                     .body()
-                    .contains("muster_limit_used{limit=\"watches\"} 0.0"));
+                    .contains("muster_limit_used{limit=\"watches\"} 0\n"));
         }
     }
 
@@ -199,7 +199,7 @@ class Http2RoutesTest {
             out.write(HexFormat.of().parseHex("000006040000000000" + "000400000000"));
             out.write(HexFormat.of().parseHex("00000c010500000001" + "82860408" + "2f76657273696f6e"));
 
-            port.awaitMetric("muster_limit_refused_total{limit=\"client-timeout\"} 1.0");
+            port.awaitMetric("muster_limit_refused_total{limit=\"client-timeout\"} 1");
         }
     }
 
@@ -214,7 +214,7 @@ class Http2RoutesTest {
     }
 
     private void awaitWaiting(ScriptedPort port, int requests) {
-        String line = "muster_limit_waiting{limit=\"v3-body-bytes\"} " + requests + ".0";
+        String line = "muster_limit_waiting{limit=\"v3-body-bytes\"} " + requests + "\n";
         Eventually.await(line, () -> send(request(port.uri("/metrics"))).body().contains(line));
     }
 

@@ -117,7 +117,7 @@ public final class ScriptedPort implements V3Dispatcher, AutoCloseable {
 
     /// Waits until this many requests wait for memory.
     public void awaitWaiting(int requests) {
-        awaitMetric("muster_limit_waiting{limit=\"v3-body-bytes\"} " + requests + ".0");
+        awaitMetric("muster_limit_waiting{limit=\"v3-body-bytes\"} " + requests);
     }
 
     public void awaitEmptyBudgets() {
@@ -128,7 +128,7 @@ public final class ScriptedPort implements V3Dispatcher, AutoCloseable {
                 "waiting-input-bytes",
                 "response-bytes",
                 "large-response-bytes")) {
-            awaitMetric("muster_limit_used{limit=\"" + limit + "\"} 0.0");
+            awaitMetric("muster_limit_used{limit=\"" + limit + "\"} 0");
         }
     }
 

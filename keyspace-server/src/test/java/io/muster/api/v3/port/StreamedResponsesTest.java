@@ -128,7 +128,7 @@ class StreamedResponsesTest {
         Future<RangeResponse> healthy = KVGrpc.newFutureStub(channel).range(RANGE);
         respond(port, LARGE);
         assertEquals(LARGE.whole(), get(healthy));
-        port.awaitMetric("muster_limit_used{limit=\"response-bytes\"} 0.0");
+        port.awaitMetric("muster_limit_used{limit=\"response-bytes\"} 0");
 
         calls.forEach(call -> call.request(1));
         for (CompletableFuture<RangeResponse> response : responses) {

@@ -108,9 +108,9 @@ class V3PortTest {
         Future<RangeResponse> served = kv(channel).range(RANGE);
         port.nextCall().respond(EMPTY);
         assertEquals(EMPTY, served.get(TIMEOUT_SECONDS, SECONDS));
-        port.awaitMetric("muster_limit_used{limit=\"grpc-connection-bytes\"} 8192.0");
+        port.awaitMetric("muster_limit_used{limit=\"grpc-connection-bytes\"} 8192");
         channel.shutdownNow();
-        port.awaitMetric("muster_limit_used{limit=\"grpc-connection-bytes\"} 0.0");
+        port.awaitMetric("muster_limit_used{limit=\"grpc-connection-bytes\"} 0");
 
         var meters = new SimpleMeterRegistry();
         var source = new V3Port.Source(V3Settings.DEFAULT, () -> port);
@@ -148,13 +148,13 @@ class V3PortTest {
         assertEquals("DATA_LOSS etcdserver: corrupt cluster", failure(second));
 
         String labels = "grpc_method=\"Put\",grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} ";
-        port.awaitMetric("grpc_server_started_total{" + labels + "2.0");
-        port.awaitMetric("grpc_server_handled_total{grpc_code=\"OK\"," + labels + "1.0");
-        port.awaitMetric("grpc_server_handled_total{grpc_code=\"DataLoss\"," + labels + "1.0");
-        port.awaitMetric("grpc_server_msg_received_total{" + labels + "2.0");
-        port.awaitMetric("grpc_server_msg_sent_total{" + labels + "1.0");
+        port.awaitMetric("grpc_server_started_total{" + labels + "2");
+        port.awaitMetric("grpc_server_handled_total{grpc_code=\"OK\"," + labels + "1");
+        port.awaitMetric("grpc_server_handled_total{grpc_code=\"DataLoss\"," + labels + "1");
+        port.awaitMetric("grpc_server_msg_received_total{" + labels + "2");
+        port.awaitMetric("grpc_server_msg_sent_total{" + labels + "1");
         port.awaitMetric("grpc_server_handling_seconds_count{" + labels + "2");
-        port.awaitMetric("etcd_server_client_requests_total{client_api_version=\"3.5\",type=\"unary\"} 1.0");
+        port.awaitMetric("etcd_server_client_requests_total{client_api_version=\"3.5\",type=\"unary\"} 1");
     }
 
     @Test

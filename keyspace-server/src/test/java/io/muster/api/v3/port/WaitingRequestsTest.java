@@ -200,7 +200,7 @@ class WaitingRequestsTest {
             // A text frame of 819,200 bytes.
             webSocket.getOutputStream().write(HexFormat.of().parseHex("81ff00000000000c8000"));
             webSocket.getOutputStream().write(new byte[10_000]);
-            port.awaitMetric("muster_limit_used{limit=\"arriving-request-bytes\"} 1638400.0");
+            port.awaitMetric("muster_limit_used{limit=\"arriving-request-bytes\"} 1.6384e+06");
 
             assertEquals(0, port.used("v3-body-bytes"));
             serve(1, LARGE, List.of(put(Transport.GRPC, LARGE)));

@@ -167,7 +167,7 @@ class WebSocketGatewayTest {
     void incompleteMessageTimesOut() throws Exception {
         try (ScriptedPort hasty = new ScriptedPort(null, "--client-timeout=300")) {
             var _ = exchange(hasty, new byte[] {(byte) 0x81});
-            hasty.awaitMetric("muster_limit_refused_total{limit=\"client-timeout\"} 1.0");
+            hasty.awaitMetric("muster_limit_refused_total{limit=\"client-timeout\"} 1");
         }
     }
 
