@@ -139,6 +139,7 @@ class DualModeTest {
             for (Place place : List.of(member, proxy)) {
                 assertEquals(200, putV3(known, place).statusCode());
                 assertEquals(200, known.get(place.clientUrl() + "/v2/snapshot").statusCode());
+                assertTrue(new V3Browser(known, place).get(200, "/").contains("<dt>v3 revision"));
                 requireOnlyV2Keys(anonymous, place);
                 requireOnlyV2Keys(stranger, place);
             }
@@ -150,6 +151,7 @@ class DualModeTest {
         try (Servers client = client(identity)) {
             assertTrue(client.put(place, "/a", "1") < 300);
             assertEquals(200, client.get(place.clientUrl() + "/v2/members").statusCode());
+            assertFalse(new V3Browser(client, place).get(200, "/").contains("<dt>v3 revision"));
             for (HttpResponse<String> refused : List.of(
                     putV3(client, place),
                     client.get(place.clientUrl() + "/v2/snapshot"),

@@ -6,6 +6,7 @@ import io.muster.api.console.SessionCookies;
 import io.muster.api.console.Visitor;
 import io.muster.common.bytes.Utf8;
 import io.muster.http.server.Exchange;
+import io.muster.http.tls.Uncertified;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.reserved.ReservedAccess;
 import io.muster.traffic.audit.AuditEvent;
@@ -53,10 +54,12 @@ final class BrowserSessions implements Doorkeeper {
     public Supplier<Standing> standing(Request request) {
         Optional<String> session = sessions.use(request);
         Exchange exchange = Exchange.of(request);
+        boolean certified = Uncertified.refusal(request).isEmpty();
         return () -> {
             Optional<Caller.Known> known = session.flatMap(sessions::peek);
             boolean administrator = known.filter(authenticator::isAdmin).isPresent() || authenticator.isAdmin(exchange);
-            return new Standing(known.map(Caller.Known::name).orElse(""), administrator && !lacksUsers.getAsBoolean());
+            return new Standing(
+                    known.map(Caller.Known::name).orElse(""), certified && administrator && !lacksUsers.getAsBoolean());
         };
     }
 
