@@ -331,23 +331,27 @@ class V3PortTest {
     }
 
     @Test
-    void stopEndsStreamsAndBlockedCallsWithServerStopped() throws Exception {
+    void stopEndsStreamsAndBlockedCallsButLetsRangesFinish() throws Exception {
         Watching watch;
-        Future<RangeResponse> finishing;
-        Future<RangeResponse> blocked;
+        Future<PutResponse> finishing;
+        Future<PutResponse> blocked;
+        Future<RangeResponse> slow;
         try (ScriptedPort stopping = new ScriptedPort(null)) {
             ManagedChannel channel = channel(stopping);
             watch = watch(channel);
             Served served = stopping.nextStream();
-            finishing = kv(channel).range(RANGE);
+            finishing = kv(channel).put(PutRequest.getDefaultInstance());
             Call call = stopping.nextCall();
-            var _ = served.client().ended().thenRun(() -> call.respond(EMPTY));
-            blocked = kv(channel).range(RANGE);
-            var _ = stopping.nextCall();
+            var _ = served.client().ended().thenRun(() -> call.respond(PutResponse.getDefaultInstance()));
+            slow = kv(channel).range(RANGE);
+            Call range = stopping.nextCall();
+            blocked = kv(channel).put(PutRequest.getDefaultInstance());
+            var _ = stopping.nextCall().client().ended().thenRun(() -> range.respond(EMPTY));
         }
 
         assertEquals("UNAVAILABLE etcdserver: server stopped", text(get(watch.end())));
-        assertEquals(EMPTY, get(finishing));
+        assertEquals(PutResponse.getDefaultInstance(), get(finishing));
+        assertEquals(EMPTY, get(slow));
         assertEquals("UNAVAILABLE etcdserver: server stopped", failure(blocked));
     }
 

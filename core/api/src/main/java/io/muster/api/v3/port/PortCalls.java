@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The open calls of a client port, by gRPC or the gateway. It passes them to the dispatcher, counts them, and ends
@@ -36,6 +37,11 @@ import org.jspecify.annotations.Nullable;
 public final class PortCalls {
     // At a stop: the time for writes to commit, and then again for clients to take their last response.
     private static final Duration GRACE = Duration.ofSeconds(1);
+    // With GRACE, etcd's default request timeout, for which it lets calls finish.
+    private static final Duration TRANSFER_GRACE = Duration.ofSeconds(6);
+    // Their responses may be large, and they end by themselves.
+    private static final Set<String> TRANSFERS =
+            Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/RangeStream", "etcdserverpb.Maintenance/Snapshot");
 
     private final V3Dispatcher dispatcher;
     private final PartMemory parts;
@@ -133,19 +139,27 @@ public final class PortCalls {
         return methods.values();
     }
 
-    /// Ends streams at once, and the other calls after a moment. New calls must already be rejected.
+    /// Ends endless streams at once and waiting calls after a moment, so that their clients fail over. Transfers
+    /// get as long as in etcd. New calls must already be rejected.
     void stop() {
-        open.stream().filter(call -> call instanceof OpenStream).forEach(call -> call.fail(V3Error.STOPPED));
-        awaitEnds();
-        open.forEach(call -> call.fail(V3Error.STOPPED));
-        awaitEnds();
+        fail(call -> call instanceof OpenStream && !call.transfers);
+        awaitEnds(_ -> true, GRACE);
+        fail(call -> !call.transfers);
+        awaitEnds(call -> call.transfers, TRANSFER_GRACE);
+        fail(_ -> true);
+        awaitEnds(_ -> true, GRACE);
     }
 
-    private void awaitEnds() {
+    private void fail(Predicate<Open> which) {
+        open.stream().filter(which).forEach(call -> call.fail(V3Error.STOPPED));
+    }
+
+    private void awaitEnds(Predicate<Open> which, Duration timeout) {
         CompletableFuture.allOf(open.stream()
+                        .filter(which)
                         .map(call -> call.client.ended().toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(null, GRACE.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 
@@ -165,6 +179,8 @@ public final class PortCalls {
 
         // gRPC's number for the status. A call that ends without one was cancelled.
         volatile int status = V3Error.Code.CANCELLED.number();
+        // Whether it prepares or sends a response that may be large.
+        volatile boolean transfers;
 
         Open(CallMeters.OfMethod counters, RemoteClient client) {
             this.counters = counters;
@@ -181,6 +197,7 @@ public final class PortCalls {
         /// False if the port is stopping; the call has failed then.
         final boolean begin(V3Method<?, ?> method) {
             tally.begin(method);
+            transfers = TRANSFERS.contains(method.name());
             long begun = counters.started(client.apiVersion());
             open.add(this);
             var _ = client.ended().thenRun(() -> {
@@ -225,6 +242,7 @@ public final class PortCalls {
                 return;
             }
             status = 0;
+            transfers = true;
             counters.sent(size);
             tally.sent(reply.outline());
             result.complete(Result.of(reply));
