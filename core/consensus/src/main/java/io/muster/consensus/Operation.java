@@ -49,6 +49,8 @@ public sealed interface Operation permits Operation.NewTerm, Operation.Batch, Gr
     /// Commands that one member has encoded together, with the time stamp that the leader adds.
     final class Batch implements Operation {
         private static final int HEADER = 1 + 8 + 8 + 8 + 4;
+        // A larger batch from another member is decoded again, so that it waits for its commit only once in memory.
+        private static final int KEPT_DECODED_BYTES = 4 << 20;
 
         private final byte[] encoded;
 
@@ -75,7 +77,8 @@ public sealed interface Operation permits Operation.NewTerm, Operation.Batch, Gr
         public static Batch received(long origin, long number, ByteBuffer commands) {
             byte[] encoded = new byte[HEADER + commands.remaining()];
             commands.get(encoded, HEADER, commands.remaining());
-            return new Batch(headed(origin, number, encoded), EntryCodec.decodeBatch(encoded, HEADER));
+            List<Command> decoded = EntryCodec.decodeBatch(encoded, HEADER);
+            return new Batch(headed(origin, number, encoded), encoded.length > KEPT_DECODED_BYTES ? null : decoded);
         }
 
         private static byte[] headed(long origin, long number, byte[] encoded) {

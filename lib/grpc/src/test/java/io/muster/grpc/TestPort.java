@@ -98,7 +98,7 @@ final class TestPort implements AutoCloseable {
                 bodyBytes,
                 policy.strict()
                         ? RequestStages.strict(requestBytes)
-                        : RequestStages.waiting(arrivingBytes, requestBytes, timeout),
+                        : RequestStages.waiting(arrivingBytes, requestBytes, requestBytes.most(), timeout),
                 responseBytes,
                 timeout,
                 () -> {},

@@ -141,7 +141,7 @@ public final class ClientTracker {
             implements Consumer<@Nullable Throwable> {
         TrackedClient countRequest() {
             TrackedClient client = connection.client(sender.as(user.apply(exchange)), !Senders.isForwarded(sender));
-            client.request(exchange, (long) exchange.path().length() + exchange.body().length, ClientTracker::key);
+            client.request(exchange, (long) exchange.path().length() + exchange.bodyLength(), ClientTracker::key);
             return client;
         }
 

@@ -1,5 +1,6 @@
 package io.muster.member.replica;
 
+import io.muster.common.os.HeapShare;
 import io.muster.consensus.FrameKind;
 import io.muster.consensus.MemberRole;
 import io.muster.consensus.Operation;
@@ -28,6 +29,7 @@ import io.muster.member.queue.WriteQueue;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// One member's replica of the keyspace. It forwards clients' requests to the leader, and completes them
 /// once `ReplicatedState` has applied their entries.
 public final class ReplicatedKeyspace implements Keyspace {
+    private static final long OVERSIZED_BATCH_BYTES = HeapShare.UNAPPLIED_ENTRIES.bytes();
+
     private final long self;
     private final Store store;
     private final LogClock clock;
@@ -44,6 +48,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     private @Nullable RaftEngine engine;
     private long leaderId;
     private final LongAdder leaderChanges = new LongAdder();
+    private final AtomicBoolean proposingOversized = new AtomicBoolean();
     private @Nullable DiskSpaceWatch space;
     private @Nullable MemoryQuorum memory;
 
@@ -288,9 +293,20 @@ public final class ReplicatedKeyspace implements Keyspace {
     }
 
     private void proposeFor(long from, long number, ByteBuffer encoded) {
-        engine().propose(
-                        Operation.Batch.received(from, number, encoded),
-                        () -> outbox.send(from, answer(FrameKind.BATCH_REFUSED, number, 0)));
+        Runnable refuse = () -> outbox.send(from, answer(FrameKind.BATCH_REFUSED, number, 0));
+        // The log takes only one such batch at a time, so copies of further ones would fill the heap in vain.
+        boolean oversized = encoded.remaining() > OVERSIZED_BATCH_BYTES;
+        if (oversized && proposingOversized.getAndSet(true)) {
+            refuse.run();
+            return;
+        }
+        try {
+            engine().propose(Operation.Batch.received(from, number, encoded), refuse);
+        } finally {
+            if (oversized) {
+                engine().execute(() -> proposingOversized.set(false));
+            }
+        }
     }
 
     private static ByteBuffer answer(byte kind, long number, long index) {

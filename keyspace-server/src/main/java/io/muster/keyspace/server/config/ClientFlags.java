@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 /// The reader of the flags for the client ports.
 ///
 /// @param faults called with invalid values
-record ClientFlags(FlagValues values, ServerAddresses addresses, Consumer<String> faults) {
+record ClientFlags(FlagValues values, ServerAddresses addresses, RequestSizes sizes, Consumer<String> faults) {
     private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[^/,\\s]+");
 
     ClientSettings read() {
-        return new ClientSettings(
+        ClientSettings settings = new ClientSettings(
                 values.dialect(),
                 requestBytes(),
                 corsOrigins(),
@@ -28,6 +28,8 @@ record ClientFlags(FlagValues values, ServerAddresses addresses, Consumer<String
                 values.isOn("fleet-lock"),
                 !values.isOn("no-ui"),
                 servesV2());
+        sizes.warning(settings.v2(), values.isOn("enable-v3")).ifPresent(values::warn);
+        return settings;
     }
 
     private boolean servesV2() {
@@ -46,7 +48,7 @@ record ClientFlags(FlagValues values, ServerAddresses addresses, Consumer<String
     }
 
     private int requestBytes() {
-        int asked = values.count("max-request-bytes");
+        int asked = sizes.askedRequest();
         int carried = ClientLimits.requestBytesOfHeap();
         if (asked == 0 && carried < ClientLimits.MOST_REQUEST_BYTES) {
             values.notices()
@@ -58,12 +60,12 @@ record ClientFlags(FlagValues values, ServerAddresses addresses, Consumer<String
     }
 
     private ClientLimits limits() {
-        int bodyBytes = values.count("max-body-bytes");
         return new ClientLimits(
                 values.countOrPreset("max-connections"),
                 values.countOrPreset("max-watches"),
                 values.countOrPreset("max-pending-writes"),
-                bodyBytes > 0 ? bodyBytes : ClientLimits.bodyBytesOfHeap(),
+                sizes.bodyBytes(),
+                sizes.singleBodyBytes(),
                 values.countOrPreset("max-header-bytes"),
                 Duration.ofMillis(values.countOrPreset("client-timeout")));
     }

@@ -52,8 +52,9 @@ final class ConfigReader {
                 .read();
         RaftSettings raft = new RaftFlags(values, faults::add).read();
         Retention retention = new Retention(values.count("max-snapshots"), values.count("max-wals"));
-        ClientSettings clients = new ClientFlags(values, addresses, faults::add).read();
-        V3Settings v3 = new V3Flags(values, faults::add).read(raft.election());
+        RequestSizes sizes = RequestSizes.of(values);
+        ClientSettings clients = new ClientFlags(values, addresses, sizes, faults::add).read();
+        V3Settings v3 = new V3Flags(values, sizes, faults::add).read(raft.election());
         if (mode() != ServerMode.PROXY) {
             refuseSharedPorts(addresses);
         }

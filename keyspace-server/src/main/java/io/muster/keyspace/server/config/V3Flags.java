@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /// The reader of the flags of the v3 API.
 ///
 /// @param faults called with contradictory values
-record V3Flags(FlagValues values, Consumer<String> faults) {
+record V3Flags(FlagValues values, RequestSizes sizes, Consumer<String> faults) {
     // Its nanoseconds fit in a long.
     private static final Duration LONGEST = Duration.ofDays(100 * 365);
 
@@ -21,7 +21,7 @@ record V3Flags(FlagValues values, Consumer<String> faults) {
         return new V3Settings(
                 values.isOn("enable-v3"),
                 values.isOn("enable-grpc-gateway"),
-                countOr("max-request-bytes", preset.maxRequestBytes()),
+                sizes.v3RequestBytes(),
                 countOr("max-txn-ops", preset.maxTxnOps()),
                 countOr("max-concurrent-streams", preset.maxConcurrentStreams()),
                 new V3Settings.Keepalive(

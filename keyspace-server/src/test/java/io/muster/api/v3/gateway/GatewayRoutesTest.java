@@ -71,12 +71,12 @@ class GatewayRoutesTest {
         post("/v3beta/kv/txn", "Authorization: t.1\r\nGrpc-Metadata-Hasleader: true\r\n", """
                 {"unknown": {"a": [1]}, "failure": null,
                  "compare": [{"key": "YQ==\\n", "target": "MOD", "result": 1, "version": 1, "modRevision": "-2"}],
-                 "success": [{"request_put": {"key": [98], "prevKv": true}}, {"requestTxn": {}}]} ignored""");
+                 "success": [{"request_put": {"key": [98], "value": "\\u002B\\/8=", "prevKv": true}}, {"requestTxn": {}}]} ignored""");
         Call call = port.nextCall();
 
         assertEquals(TextFormat.parse("""
                 compare { key: "a" target: MOD result: GREATER mod_revision: -2 }
-                success { request_put { key: "b" prev_kv: true } }
+                success { request_put { key: "b" value: "\\373\\377" prev_kv: true } }
                 success { request_txn {} }""", TxnRequest.class), call.request());
         assertEquals("t.1", call.client().token());
         assertTrue(call.client().requiresLeader() && call.client().viaGateway());
@@ -95,6 +95,9 @@ class GatewayRoutesTest {
             []                      | invalid value '[' for RangeRequest: expected an object
             {"key":"no base64!"}    | illegal base64 data at input byte 2
             {"key":"YQ"}            | illegal base64 data at input byte 0
+            {"key":"YWé="}          | illegal base64 data at input byte 2
+            {"key":"Y\\"=="}        | illegal base64 data at input byte 1
+            {"key":"YQ==            | unexpected EOF
             {"limit":1.5}           | invalid value '1.5' for limit: expected a 64-bit integer
             {"keys_only":"true"}    | invalid value 'true' for keys_only: expected true or false
             {"sort_order":"UP"}     | invalid value 'UP' for sort_order: expected one of [NONE, ASCEND, DESCEND]
@@ -242,7 +245,7 @@ class GatewayRoutesTest {
     // The type is the one that `curl -d` sends.
     private void post(String path, String headers, String body) throws IOException {
         send("POST " + path + " HTTP/1.1\r\nHost: known.test\r\nContent-Type: application/x-www-form-urlencoded\r\n"
-                + headers + "Content-Length: " + body.length() + "\r\n\r\n" + body);
+                + headers + "Content-Length: " + body.getBytes(UTF_8).length + "\r\n\r\n" + body);
     }
 
     private void send(String text) throws IOException {

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// A request gets its whole declared size at once, so partial requests cannot block each other. Small and large
 /// requests have separate queues, and each kind leaves a part of the budget to the other. When a queue stands still,
 /// clients that hold memory and hardly send lose it.
+///
+/// If single requests may exceed the budget, they take turns, and small ones keep their part beside them.
 public final class RequestMemory {
     static final Duration TICK = Duration.ofMillis(250);
 
@@ -31,6 +33,7 @@ public final class RequestMemory {
 
     private final Budget budget;
     private final long smallPart;
+    private final long singleBytes;
     private final long patienceTicks;
     private final Executor afterTick;
 
@@ -53,18 +56,21 @@ public final class RequestMemory {
     /// Memory that nobody holds yet.
     ///
     /// @param parts large requests leave one of this many parts of the budget to small ones
+    /// @param singleBytes the most for one request, which may be more than the budget
     /// @param patience how long a queue may stand still before its requests are rejected; zero to reject at once
-    RequestMemory(Budget budget, int parts, Duration patience) {
+    RequestMemory(Budget budget, int parts, long singleBytes, Duration patience) {
         this(
                 budget,
                 parts,
+                singleBytes,
                 patience,
                 CompletableFuture.delayedExecutor(TICK.toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
     }
 
-    RequestMemory(Budget budget, int parts, Duration patience, Executor afterTick) {
+    RequestMemory(Budget budget, int parts, long singleBytes, Duration patience, Executor afterTick) {
         this.budget = budget;
         this.smallPart = budget.most() / parts;
+        this.singleBytes = singleBytes;
         // Slow clients must lose their memory before those that wait for it are rejected.
         this.patienceTicks = patience.isZero() ? 0 : Math.max(patience.dividedBy(TICK), 4L * SLOW_TICKS);
         this.afterTick = afterTick;
@@ -220,9 +226,9 @@ public final class RequestMemory {
         return small.waiting.size() + large.waiting.size() + growing.waiting.size();
     }
 
-    /// Rejects a request that needs more than the whole budget.
+    /// Rejects a request that needs more than any single one may have.
     Optional<Shortage> excess(long bytes) {
-        if (bytes <= budget.most()) {
+        if (bytes <= singleBytes) {
             return Optional.empty();
         }
         budget.countRefusal();
@@ -266,12 +272,23 @@ public final class RequestMemory {
         if (claim.lane.held > 0 && claim.lane.held + claim.wanted > part(claim.lane)) {
             return false;
         }
-        if (small.held + large.held == 0) {
+        if (small.held + large.held == 0 || fitsBeyondBudget(claim)) {
             // Whatever else draws on the same pool, one request proceeds.
             budget.force(claim.wanted);
             return true;
         }
         return !starvesLarge(claim) && budget.tryEnter(claim.wanted);
+    }
+
+    // One oversized request and the small ones' part do not wait for each other.
+    private boolean fitsBeyondBudget(Claim claim) {
+        return claim.lane.equals(large)
+                ? isOversized(claim.wanted) && large.held == claim.held && small.held <= smallPart
+                : isOversized(large.held) && small.held - claim.held + claim.wanted <= smallPart;
+    }
+
+    private boolean isOversized(long bytes) {
+        return singleBytes > budget.most() && bytes > part(large);
     }
 
     private boolean starvesLarge(Claim claim) {
@@ -286,10 +303,12 @@ public final class RequestMemory {
         if (budget.tryEnter(claim.wanted - claim.held)) {
             return true;
         }
-        if (overdrawn != null) {
-            return false;
+        if (!fitsBeyondBudget(claim)) {
+            if (overdrawn != null) {
+                return false;
+            }
+            overdrawn = claim;
         }
-        overdrawn = claim;
         budget.force(claim.wanted - claim.held);
         return true;
     }

@@ -14,14 +14,17 @@ public record RequestStages(RequestMemory arrival, RequestMemory heap) {
 
     /// Stages whose requests wait.
     ///
+    /// @param singleBytes the most heap for one request; above the budget, such requests take turns
     /// @param patience how long a queue may stand still before its requests are rejected
-    public static RequestStages waiting(Budget arrival, Budget heap, Duration patience) {
-        return new RequestStages(new RequestMemory(arrival, 8, patience), new RequestMemory(heap, 4, patience));
+    public static RequestStages waiting(Budget arrival, Budget heap, long singleBytes, Duration patience) {
+        return new RequestStages(
+                new RequestMemory(arrival, 8, arrival.most(), patience),
+                new RequestMemory(heap, 4, singleBytes, patience));
     }
 
     /// For a port whose requests arrive on the heap, and are rejected at once when that has no room.
     public static RequestStages strict(Budget heap) {
-        return waiting(heap, heap, Duration.ZERO);
+        return waiting(heap, heap, heap.most(), Duration.ZERO);
     }
 
     /// Whether requests wait. Otherwise they have no stage of arrival.

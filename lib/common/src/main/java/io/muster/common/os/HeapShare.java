@@ -34,6 +34,10 @@ public enum HeapShare {
     REQUEST_BODY(1, 32, 3 << 19, 16 << 20),
     /// All request bodies of one budget. They count against the pool with their copies.
     REQUEST_BODIES(1, 16),
+    /// One v3 write under a raised `--max-request-bytes`. It must also fit in a frame between members.
+    SINGLE_V3_WRITE(1, 12, 3 << 19, 500 << 20),
+    /// The JSON text or the parsed form of such a write. It may exceed [#REQUEST_BODIES], one at a time.
+    SINGLE_V3_BODY(1, 8),
     /// What clients have sent ahead while their requests wait for memory.
     WAITING_INPUT(1, 4),
     /// Request headers above the free size.
@@ -94,6 +98,11 @@ public enum HeapShare {
     /// The size of this share in this process.
     public long bytes() {
         return of(heapBytes());
+    }
+
+    /// The heap in which this share has the given size, apart from its bounds.
+    public long heapFor(long bytes) {
+        return Math.ceilDiv(bytes, numerator) * denominator;
     }
 
     /// The size of this share in a heap of the given size.

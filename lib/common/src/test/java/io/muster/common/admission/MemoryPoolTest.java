@@ -58,7 +58,14 @@ class MemoryPoolTest {
         return switch (share) {
             case CLIENTS, FIRST_HEADERS, V3_SORTS, RECENT_KEYS, QUEUED_WRITES, PEER_FRAMES, APPLIED_ENTRIES -> 1;
             case V3_WATCH_RESPONSES, UNAPPLIED_ENTRIES -> 2;
-            case LASTING, REQUEST_BODY, REQUEST_BODIES, WAITING_INPUT, LARGE_HEADERS, RESPONSES -> 0;
+            case LASTING,
+                    REQUEST_BODY,
+                    REQUEST_BODIES,
+                    SINGLE_V3_WRITE,
+                    SINGLE_V3_BODY,
+                    WAITING_INPUT,
+                    LARGE_HEADERS,
+                    RESPONSES -> 0;
             case V3_RESPONSE_PARTS, GRPC_CONNECTIONS, V3_CALLS, V3_WATCHES, LEASE_TIMERS, LEASE_KEEPALIVES -> 0;
             case ARRIVING_REQUESTS, INCOMING_SNAPSHOT, WAL_SEGMENT, BBOLT_READ -> 0;
             case DISCOVERY_CONNECTIONS, DISCOVERY_CALLS, DISCOVERY_TOKENS -> 0;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,7 @@ class RequestMemoryTest {
     private final Budget budget = new Budget("its limit", 8 * MB);
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private final RequestMemory memory =
-            new RequestMemory(budget, 4, RequestMemory.TICK.multipliedBy(PATIENCE_TICKS), timers::add);
+            new RequestMemory(budget, 4, budget.most(), RequestMemory.TICK.multipliedBy(PATIENCE_TICKS), timers::add);
 
     private record Request(RequestMemory.Claim claim, CompletableFuture<Optional<Shortage>> turn) {
         boolean isGranted() {
@@ -47,6 +48,33 @@ class RequestMemoryTest {
         Request large = request(7 * MB);
         small.subList(0, 64).forEach(request -> request.claim().close());
         assertTrue(large.isGranted());
+    }
+
+    @Test
+    void oversizedRequestsTakeTurnsBesideSmallOnes() {
+        var roomy = new RequestMemory(budget, 4, 16 * MB, Duration.ofSeconds(30), timers::add);
+        Function<Integer, Request> ask = bytes -> {
+            RequestMemory.Claim claim = roomy.claim();
+            return new Request(claim, claim.resize(bytes));
+        };
+        Request before = ask.apply(20_000);
+        Request first = ask.apply(12 * MB);
+        Request second = ask.apply(16 * MB);
+        Request beside = ask.apply(20_000);
+        assertTrue(first.isGranted() && beside.isGranted());
+        for (Request parsed : List.of(before, beside)) {
+            assertTrue(new Request(parsed.claim(), parsed.claim().resize(MB)).isGranted());
+        }
+        assertTrue(new Request(first.claim(), first.claim().resize(13 * MB)).isGranted());
+        Request beyondItsPart = ask.apply(20_000);
+        assertEquals(2, roomy.waiting());
+        assertFalse(ask.apply(16 * MB + 1).turn().join().orElseThrow().temporary());
+
+        first.claim().close();
+        assertTrue(second.isGranted());
+        Stream.of(before, second, beside, beyondItsPart)
+                .forEach(request -> request.claim().close());
+        assertEquals(0, budget.used());
     }
 
     @Test
@@ -122,7 +150,7 @@ class RequestMemoryTest {
 
     @Test
     void withoutPatienceNothingWaits() {
-        RequestMemory strict = new RequestMemory(budget, 4, Duration.ZERO);
+        RequestMemory strict = new RequestMemory(budget, 4, budget.most(), Duration.ZERO);
         assertEquals(Optional.empty(), strict.claim().resize(5 * MB).join());
         assertTrue(strict.claim().resize(5 * MB).getNow(Optional.empty()).isPresent());
     }

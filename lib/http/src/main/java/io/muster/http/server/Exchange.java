@@ -39,6 +39,7 @@ public final class Exchange implements Consumer<@Nullable Object> {
     private RouteTable.Entry<Exchange, RouteHandler> entry = Routes.NOT_FOUND;
     private @Nullable Object caller;
     private byte[] body = NOTHING;
+    private int takenBytes;
     private RequestMemory.@Nullable Claim claim;
     private @Nullable Reservation bodyMemory;
     private @Nullable Shortage shortage;
@@ -86,6 +87,19 @@ public final class Exchange implements Consumer<@Nullable Object> {
         if (claim != null) {
             claim.close();
         }
+    }
+
+    /// Hands over the body, so that it can be collected once it is parsed. Its memory still counts.
+    public byte[] takeBody() {
+        byte[] taken = body;
+        takenBytes += taken.length;
+        body = NOTHING;
+        return taken;
+    }
+
+    /// The size of the body, also after [#takeBody].
+    public int bodyLength() {
+        return takenBytes + body.length;
     }
 
     /// Frees the body and its memory, for a request that only waits for its error.

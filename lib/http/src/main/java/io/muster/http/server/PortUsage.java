@@ -98,7 +98,8 @@ public final class PortUsage {
                 "its limit of " + forArrivals + " bytes for arriving requests",
                 forArrivals,
                 meters);
-        this.v3Requests = RequestStages.waiting(arrivingBytes, v3BodyBytes, limits.patience());
+        this.v3Requests =
+                RequestStages.waiting(arrivingBytes, v3BodyBytes, limits.singleBodyBytes(), limits.patience());
         reportWaiting("arriving-request-bytes", v3Requests.arrival(), meters);
         reportWaiting("v3-body-bytes", v3Requests.heap(), meters);
         this.waitingBytes =

@@ -123,18 +123,22 @@ final class GatewayCall {
 
     private void serve(String name, JsonResponses output) throws IOException, InterruptedException {
         PortCalls calls = port.calls();
-        JsonRequests input = new JsonRequests(exchange.body(), port.messageBytes());
         switch (calls.method(name)) {
             case null -> respond(output, new V3Error(V3Error.Code.UNIMPLEMENTED, "unknown method " + name));
-            case V3Method.Unary<?, ?> unary -> call(calls, unary, input, output);
-            case V3Method.Streaming<?, ?> streaming -> stream(calls, streaming, input, output);
+            case V3Method.Unary<?, ?> unary -> call(calls, unary, output);
+            case V3Method.Streaming<?, ?> streaming -> stream(calls, streaming, input(), output);
         }
+    }
+
+    // A large body must not stay on the heap while its write goes through the log.
+    private JsonRequests input() throws IOException {
+        return new JsonRequests(exchange.takeBody(), port.messageBytes());
     }
 
     // As in etcd, an empty body is an empty message, and whatever follows the message is ignored.
     private <Q extends Message, A extends Message> void call(
-            PortCalls calls, V3Method.Unary<Q, A> method, JsonRequests input, JsonResponses output) throws IOException {
-        Result<Q> parsed = input.next(method.request());
+            PortCalls calls, V3Method.Unary<Q, A> method, JsonResponses output) throws IOException {
+        Result<Q> parsed = input().next(method.request());
         CompletableFuture<Result<V3Reply<A>>> result = (parsed == null ? Result.of(method.request()) : parsed)
                 .then(request -> calls.call(method, request, client));
         // Waits even after a disconnect, so that the body counts against its budget until the API has dropped it.

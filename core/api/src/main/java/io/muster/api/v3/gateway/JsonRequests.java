@@ -10,12 +10,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import com.google.protobuf.UnsafeByteOperations;
 import io.muster.grpc.Refusal;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import java.io.IOException;
-import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /// The messages in a request body, one JSON object after the other.
@@ -27,18 +25,22 @@ final class JsonRequests {
     // The limit of protobuf's binary parser, and so of gRPC.
     private static final int DEPTH_MAX = 100;
     private static final int SHOWN_CHARS = 60;
+    // For names and numbers, whose text takes several times their size. Keys and values have no limit here.
+    private static final int TEXT_CHARS_MAX = 4 << 20;
 
     private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxStringLength(Integer.MAX_VALUE)
+                    .maxStringLength(TEXT_CHARS_MAX)
                     .build())
             .build();
 
+    private final byte[] body;
     private final JsonParser json;
     private final int messageBytes;
 
     /// @param messageBytes the largest message
     JsonRequests(byte[] body, int messageBytes) throws IOException {
+        this.body = body;
         this.json = JSON.createParser(body);
         this.messageBytes = messageBytes;
     }
@@ -108,7 +110,7 @@ final class JsonRequests {
         return switch (field.getJavaType()) {
             case MESSAGE -> object(parent.newBuilderForField(field), depth + 1);
             case STRING -> text(field);
-            case BYTE_STRING -> json.hasToken(JsonToken.START_ARRAY) ? byteArray(field) : base64(text(field));
+            case BYTE_STRING -> json.hasToken(JsonToken.START_ARRAY) ? byteArray(field) : base64(field);
             case LONG -> integer(field);
             case ENUM -> constant(field);
             case BOOLEAN -> {
@@ -166,29 +168,12 @@ final class JsonRequests {
         return bytes.toByteString();
     }
 
-    // As in Go: line breaks are skipped, and padding is required.
-    private static ByteString base64(String text) throws IOException {
-        String digits = text.replace("\n", "").replace("\r", "");
-        if (digits.length() % 4 != 0) {
-            throw illegalBase64(digits);
-        }
-        try {
-            return UnsafeByteOperations.unsafeWrap(Base64.getDecoder().decode(digits));
-        } catch (IllegalArgumentException _) {
-            throw illegalBase64(digits);
-        }
-    }
-
-    private static IOException illegalBase64(String digits) {
-        int at = 0;
-        while (at < digits.length() && isBase64Digit(digits.charAt(at))) {
-            at++;
-        }
-        return new IOException("illegal base64 data at input byte " + (at == digits.length() ? at - at % 4 : at));
-    }
-
-    private static boolean isBase64Digit(char c) {
-        return c < 0x80 && (Character.isLetterOrDigit(c) || c == '+' || c == '/');
+    private ByteString base64(FieldDescriptor field) throws IOException {
+        // The parser skips a string whose text it was not asked for.
+        ByteString bytes = json.hasToken(JsonToken.VALUE_STRING)
+                ? Base64Literal.read(body, json.currentTokenLocation().getByteOffset())
+                : null;
+        return bytes != null ? bytes : Base64Literal.of(text(field));
     }
 
     private IOException mismatch(String name, String expected) throws IOException {
