@@ -89,8 +89,7 @@ public final class ServerTls {
     /// @param required whether to reject clients without a certificate from a trusted CA
     /// @param namesUser whether the certificate's CN is the client's user name
     /// @param checksAddress whether the certificate must match the client's address, see [AddressCheck]
-    /// @param optional whether to accept every client, and note those without a valid certificate, see
-    // [#uncertified]
+    /// @param optional whether to accept every client, and note those that are [#uncertified]
     public record ClientAuthentication(boolean required, boolean namesUser, boolean checksAddress, boolean optional) {
         public static final ClientAuthentication OPTIONAL = new ClientAuthentication(false, false, false, true);
 
