@@ -135,6 +135,9 @@ final class EndPointChannel extends AbstractChannel {
             writes = true;
             // Not nioBufferSize(), which also counts the parts of a composite buffer that did not fit in the array.
             long bytes = BufferUtil.remaining(buffers);
+            if (bytes > JOINED_BYTES) {
+                connection.lingering.sending(endPoint);
+            }
             endPoint.write(new Written(out, bytes), bytes > JOINED_BYTES ? buffers : join(buffers, (int) bytes));
         }
     }
@@ -158,7 +161,7 @@ final class EndPointChannel extends AbstractChannel {
             first.release();
             first = null;
         }
-        endPoint.close();
+        connection.lingering.close(endPoint);
     }
 
     @Override

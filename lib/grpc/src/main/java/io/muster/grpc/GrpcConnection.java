@@ -19,6 +19,8 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
     // Jetty has read this much of HTTP/2's preface as the head of a request.
     private static final byte[] READ_AS_HEAD = "PRI * HTTP/2.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
+    final LingeringClose lingering;
+
     private final boolean strict;
     private final Acceptor acceptor;
     private final RequestStream.Server requests;
@@ -57,8 +59,14 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
     }
 
     GrpcConnection(
-            EndPoint endPoint, Executor executor, boolean strict, Acceptor acceptor, RequestStream.Server requests) {
+            EndPoint endPoint,
+            Executor executor,
+            boolean strict,
+            Acceptor acceptor,
+            RequestStream.Server requests,
+            LingeringClose lingering) {
         super(endPoint, executor);
+        this.lingering = lingering;
         this.strict = strict;
         this.acceptor = acceptor;
         this.requests = requests;

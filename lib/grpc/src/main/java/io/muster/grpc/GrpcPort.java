@@ -23,6 +23,7 @@ public final class GrpcPort implements AutoCloseable {
     private final Supplier<Services> services;
     private final Limits limits;
     private final Entrance entrance;
+    private final LingeringClose lingering = new LingeringClose();
 
     // Guarded by this.
     private @Nullable CompletableFuture<GrpcServer> running;
@@ -74,17 +75,19 @@ public final class GrpcPort implements AutoCloseable {
     ///
     /// @param requests serves the streams that are not gRPC calls
     public AbstractConnection connect(EndPoint endPoint, Executor executor, RequestStream.Server requests) {
-        return new GrpcConnection(endPoint, executor, limits.policy().strict(), this::accept, requests);
+        return new GrpcConnection(endPoint, executor, limits.policy().strict(), this::accept, requests, lingering);
     }
 
     /// Sends GOAWAY and takes no more connections. Open calls continue.
     public void drain() {
+        lingering.begin();
         stop(GrpcServer::drain);
     }
 
     /// Ends all calls. Their connections are closed by whoever accepted them.
     @Override
     public void close() {
+        lingering.await();
         stop(GrpcServer::stop);
     }
 
