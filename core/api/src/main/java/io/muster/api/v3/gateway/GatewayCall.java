@@ -126,19 +126,14 @@ final class GatewayCall {
         switch (calls.method(name)) {
             case null -> respond(output, new V3Error(V3Error.Code.UNIMPLEMENTED, "unknown method " + name));
             case V3Method.Unary<?, ?> unary -> call(calls, unary, output);
-            case V3Method.Streaming<?, ?> streaming -> stream(calls, streaming, input(), output);
+            case V3Method.Streaming<?, ?> streaming -> stream(calls, streaming, output);
         }
-    }
-
-    // A large body must not stay on the heap while its write goes through the log.
-    private JsonRequests input() throws IOException {
-        return new JsonRequests(exchange.takeBody(), port.messageBytes());
     }
 
     // As in etcd, an empty body is an empty message, and whatever follows the message is ignored.
     private <Q extends Message, A extends Message> void call(
             PortCalls calls, V3Method.Unary<Q, A> method, JsonResponses output) throws IOException {
-        Result<Q> parsed = input().next(method.request());
+        Result<Q> parsed = new JsonRequests(exchange.takeBody(), port.messageBytes()).next(method.request());
         CompletableFuture<Result<V3Reply<A>>> result = (parsed == null ? Result.of(method.request()) : parsed)
                 .then(request -> calls.call(method, request, client));
         // Waits even after a disconnect, so that the body counts against its budget until the API has dropped it.
@@ -165,8 +160,9 @@ final class GatewayCall {
     }
 
     private <Q extends Message, A extends Message> void stream(
-            PortCalls calls, V3Method.Streaming<Q, A> method, JsonRequests input, JsonResponses output)
+            PortCalls calls, V3Method.Streaming<Q, A> method, JsonResponses output)
             throws IOException, InterruptedException {
+        JsonRequests input = new JsonRequests(exchange.body(), port.messageBytes());
         boolean bidirectional = PortCalls.isBidirectional(method);
         Queue<Q> first = new ArrayDeque<>(1);
         switch (input.next(method.request())) {

@@ -10,10 +10,13 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
+import io.muster.common.admission.Base64Literal;
 import io.muster.grpc.Refusal;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /// The messages in a request body, one JSON object after the other.
@@ -170,10 +173,10 @@ final class JsonRequests {
 
     private ByteString base64(FieldDescriptor field) throws IOException {
         // The parser skips a string whose text it was not asked for.
-        ByteString bytes = json.hasToken(JsonToken.VALUE_STRING)
+        ByteBuffer bytes = json.hasToken(JsonToken.VALUE_STRING)
                 ? Base64Literal.read(body, json.currentTokenLocation().getByteOffset())
                 : null;
-        return bytes != null ? bytes : Base64Literal.of(text(field));
+        return UnsafeByteOperations.unsafeWrap(bytes != null ? bytes : Base64Literal.of(text(field)));
     }
 
     private IOException mismatch(String name, String expected) throws IOException {

@@ -142,16 +142,12 @@ public final class PortCalls {
     /// Ends endless streams at once and waiting calls after a moment, so that their clients fail over. Transfers
     /// get as long as in etcd. New calls must already be rejected.
     void stop() {
-        fail(call -> call instanceof OpenStream && !call.transfers);
+        open.stream().filter(c -> c instanceof OpenStream && !c.transfers).forEach(c -> c.fail(V3Error.STOPPED));
         awaitEnds(_ -> true, GRACE);
-        fail(call -> !call.transfers);
+        open.stream().filter(call -> !call.transfers).forEach(call -> call.fail(V3Error.STOPPED));
         awaitEnds(call -> call.transfers, TRANSFER_GRACE);
-        fail(_ -> true);
+        open.forEach(call -> call.fail(V3Error.STOPPED));
         awaitEnds(_ -> true, GRACE);
-    }
-
-    private void fail(Predicate<Open> which) {
-        open.stream().filter(which).forEach(call -> call.fail(V3Error.STOPPED));
     }
 
     private void awaitEnds(Predicate<Open> which, Duration timeout) {

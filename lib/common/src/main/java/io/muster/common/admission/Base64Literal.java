@@ -1,7 +1,5 @@
-package io.muster.api.v3.gateway;
+package io.muster.common.admission;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -11,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The bytes in a JSON string, decoded from the request's body. The parser would need four times the size of
 /// the string to make text of it first. As in Go, line breaks are skipped, and padding is required.
-final class Base64Literal {
+public final class Base64Literal {
     private static final String ESCAPES = "\"\\/bfnrt";
     private static final String ESCAPED = "\"\\/\b\f\n\r\t";
 
     private Base64Literal() {}
 
     /// Decodes the string that begins at an offset; null if there is no well-formed string in UTF-8.
-    static @Nullable ByteString read(byte[] body, long offset) throws IOException {
+    public static @Nullable ByteBuffer read(byte[] body, long offset) throws IOException {
         if (offset < 0 || offset >= body.length || body[(int) offset] != '"') {
             return null;
         }
@@ -40,7 +38,7 @@ final class Base64Literal {
     }
 
     /// Decodes a string that the parser has read.
-    static ByteString of(String text) throws IOException {
+    public static ByteBuffer of(String text) throws IOException {
         return decode(ByteBuffer.wrap(text.replace("\n", "").replace("\r", "").getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -81,12 +79,12 @@ final class Base64Literal {
         return value;
     }
 
-    private static ByteString decode(ByteBuffer digits) throws IOException {
+    private static ByteBuffer decode(ByteBuffer digits) throws IOException {
         if (digits.limit() % 4 != 0) {
             throw illegal(digits);
         }
         try {
-            return UnsafeByteOperations.unsafeWrap(Base64.getDecoder().decode(digits));
+            return Base64.getDecoder().decode(digits);
         } catch (IllegalArgumentException _) {
             throw illegal(digits);
         }
