@@ -1,12 +1,12 @@
 package io.muster.keyspace.server;
 
 import io.muster.api.Emulation;
-import io.muster.api.both.V2Use;
 import io.muster.api.v2.V2Switch;
 import io.muster.api.v3.call.V3Policy;
 import io.muster.common.cluster.Feature;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.member.MemberStores;
+import io.muster.member.users.V2Use;
 import io.muster.offline.etcd.EtcdOrigin;
 import io.muster.storage.UnusableDataDir;
 import java.util.Optional;

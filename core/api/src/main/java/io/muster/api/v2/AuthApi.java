@@ -2,7 +2,6 @@ package io.muster.api.v2;
 
 import io.javalin.http.Context;
 import io.muster.api.Passwords;
-import io.muster.api.both.CopiesInV3;
 import io.muster.api.keys.LargeResponse;
 import io.muster.common.admission.Audience;
 import io.muster.common.admission.Body;
@@ -29,6 +28,7 @@ import io.muster.keyspace.wire.AccessRequestJson.UserRequest;
 import io.muster.keyspace.wire.ApiUse;
 import io.muster.keyspace.wire.MalformedBytesException;
 import io.muster.member.MemberView;
+import io.muster.member.users.CopiesInV3;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

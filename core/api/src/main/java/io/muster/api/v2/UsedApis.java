@@ -1,12 +1,12 @@
 package io.muster.api.v2;
 
 import io.muster.api.Emulation;
-import io.muster.api.both.UserCopies;
-import io.muster.api.both.V2Use;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.wire.ApiUse;
 import io.muster.keyspace.wire.ApiUse.Fact;
 import io.muster.member.MemberStores;
+import io.muster.member.users.UserCopies;
+import io.muster.member.users.V2Use;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.auth.AuthState;
 import java.util.ArrayList;

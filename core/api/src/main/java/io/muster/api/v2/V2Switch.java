@@ -1,10 +1,10 @@
 package io.muster.api.v2;
 
 import io.muster.api.Emulation;
-import io.muster.api.both.UserCopies;
-import io.muster.api.both.V2Use;
 import io.muster.common.cluster.Feature;
 import io.muster.member.MemberStores;
+import io.muster.member.users.UserCopies;
+import io.muster.member.users.V2Use;
 import java.util.function.Supplier;
 
 /// Decides whether a member serves the v2 API at present. v3 authentication does not protect v2's keys, so it closes

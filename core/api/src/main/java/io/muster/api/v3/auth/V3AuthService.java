@@ -5,7 +5,6 @@ import com.google.protobuf.Message;
 import io.muster.api.Dialect;
 import io.muster.api.Emulation;
 import io.muster.api.Passwords;
-import io.muster.api.both.CopiesInV2;
 import io.muster.api.v3.call.Requires;
 import io.muster.api.v3.call.ReservedCalls;
 import io.muster.api.v3.call.V3Call;
@@ -54,6 +53,7 @@ import io.muster.grpc.v3.AuthenticateRequest;
 import io.muster.grpc.v3.AuthenticateResponse;
 import io.muster.grpc.v3.Permission;
 import io.muster.keyspace.condition.BackgroundJob;
+import io.muster.member.users.CopiesInV2;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -306,10 +306,11 @@ public final class V3AuthService implements V3Service {
     }
 
     private CompletableFuture<Result<Message>> propose(AuthCommand.Builder command, V3Call call) {
+        Emulation mode = policy.emulation().get();
         V3Error closed = ReservedCalls.refusal(call, context.member());
         return closed != null
                 ? CompletableFuture.completedFuture(closed.result())
-                : new CopiesInV2(context.member(), policy.emulation().get())
+                : new CopiesInV2(context.member(), mode.dual(), mode.v2() == Emulation.V2Api.SERVED)
                         .change(() -> context.propose(
                                 V3Command.newBuilder().setAuth(command), call.identity(), Message.class));
     }

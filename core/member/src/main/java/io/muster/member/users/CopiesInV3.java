@@ -1,4 +1,4 @@
-package io.muster.api.both;
+package io.muster.member.users;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 

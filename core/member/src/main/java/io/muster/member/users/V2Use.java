@@ -1,4 +1,4 @@
-package io.muster.api.both;
+package io.muster.member.users;
 
 import io.muster.keyspace.Key;
 import io.muster.keyspace.store.Survey;

@@ -1,6 +1,5 @@
-package io.muster.api.both;
+package io.muster.member.users;
 
-import io.muster.api.Emulation;
 import io.muster.keyspace.AccessOutcome;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.member.MemberView;
@@ -12,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// Makes a change of v3's users or roles, and then removes v2's copies. v3 authentication can then close v2.
-public record CopiesInV2(MemberView member, Emulation emulation) {
+///
+/// @param dual whether roles count as copies even without a shared user
+/// @param v2Requested whether the member's flags ask for v2
+public record CopiesInV2(MemberView member, boolean dual, boolean v2Requested) {
     private static final V3Error INCOMPLETE = new V3Error(
             V3Error.Code.FAILED_PRECONDITION,
             "v3 has this change, but removing v2's copies of the users and roles failed; check them with"
@@ -33,11 +35,11 @@ public record CopiesInV2(MemberView member, Emulation emulation) {
     private List<AccessChange> removal() {
         List<AccessChange> steps = new ArrayList<>();
         UserCopies before = UserCopies.of(member);
-        if (!(emulation.dual() || before.hasSharedUser()) || !before.v2HasOnlyCopies()) {
+        if (!(dual || before.hasSharedUser()) || !before.v2HasOnlyCopies()) {
             return steps;
         }
         if (before.v2().enabled()) {
-            if (emulation.v2() == Emulation.V2Api.SERVED || V2Use.hasHadKeys(member.survey())) {
+            if (v2Requested || V2Use.hasHadKeys(member.survey())) {
                 return steps;
             }
             steps.add(new AccessChange.Disable());

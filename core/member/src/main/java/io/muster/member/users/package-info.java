@@ -4,6 +4,6 @@
 /// and asks for the same in v3. The first change that only one API gets shows which one is meant, and removes the
 /// copies from the other. Two users are copies if their salted hashes are equal, so this needs no stored state.
 @NullMarked
-package io.muster.api.both;
+package io.muster.member.users;
 
 import org.jspecify.annotations.NullMarked;

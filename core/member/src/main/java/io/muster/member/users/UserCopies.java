@@ -1,4 +1,4 @@
-package io.muster.api.both;
+package io.muster.member.users;
 
 import io.muster.grpc.log.StoredRole;
 import io.muster.grpc.log.StoredUser;
