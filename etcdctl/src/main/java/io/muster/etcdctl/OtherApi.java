@@ -46,7 +46,7 @@ record OtherApi(Terminal terminal, V3Line line, Cluster cluster) {
         }
         ApiUse use = ApiProbe.of(cluster).useWithUsers();
         if (command instanceof AccessSubcommand.ChangePassword user) {
-            if (use.has(user.name().equals("root") ? Fact.V3_ROOT : Fact.V3_USERS)) {
+            if (use.has(user.name().equals("root") ? Fact.V3_ROOT : Fact.V3_USERS) && !use.has(Fact.SHARED_USER)) {
                 terminal.printError("This changed v2's user. v3's users are unchanged; use ETCDCTL_API=3 for them.");
             }
         } else if (command instanceof AccessSubcommand.Switch change) {

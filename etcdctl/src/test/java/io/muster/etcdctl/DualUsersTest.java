@@ -55,7 +55,8 @@ class DualUsersTest {
 
     @Test
     void stepsOfEtcd3CloseBothApis() throws Exception {
-        ok("role add app", "user add root:pw", "user add app:secret");
+        ok("role add app", "user add root:pw", "user add app:first");
+        assertEquals(0, run("user passwd app", "secret\n").exitCode());
         assertEquals("app\nroot\n", v3("user list").out());
         assertEquals("app\nroot\n", run(V2 + "user list", "").out());
         assertNotEquals(0, v3("user grant-role nobody app").exitCode());
@@ -98,6 +99,15 @@ class DualUsersTest {
         ok(V2 + "-u root:new auth disable", "user add app:secret", V2 + "user remove root");
         assertEquals("app\n", run("user list", "").out());
         assertEquals("", v3("user list").out());
+    }
+
+    @Test
+    void guestWriteDoesNotSeparateThePasswords() throws Exception {
+        ok("user add root:pw", "auth enable", V2 + "set /guest 1");
+        CommandLine changed = run("--user root:pw user passwd root --interactive=false", "new\n");
+        assertEquals(new CommandLine(0, "Password updated\n", ""), changed);
+        assertNotEquals(0, run(V2 + "-u root:pw user list", "").exitCode());
+        ok(V2 + "-u root:new user list", "--user root:new auth disable", "put a 1");
     }
 
     @Test

@@ -112,7 +112,8 @@ final class UserCommands {
         var request = AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword(readPassword(run, name));
         var response = client.call(request.build(), AuthUserChangePasswordResponse.class);
         run.printer().confirmation(response, response.getHeader(), "Password updated");
-        if (V2Access.has(run, name.equals("root") ? Fact.V2_ROOT : Fact.V2_USERS)) {
+        if (V2Access.has(run, name.equals("root") ? Fact.V2_ROOT : Fact.V2_USERS)
+                && !V2Access.has(run, Fact.SHARED_USER)) {
             run.printer().warn("This changed v3's user. v2's users are unchanged; use ETCDCTL_API=2 for them.");
         }
         return ExitCode.OK;

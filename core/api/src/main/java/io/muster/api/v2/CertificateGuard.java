@@ -16,6 +16,10 @@ record CertificateGuard(MemberStores member) {
     }
 
     private boolean isGuarded(Exchange exchange) {
+        if (exchange.route().audience() == Audience.V3_USERS) {
+            // A proxy cannot tell which API the front page belongs to.
+            return exchange.path().equals("/");
+        }
         if (exchange.route().audience() != Audience.ADMIN) {
             return exchange.route().path().startsWith(ClientsConsole.PATH);
         }

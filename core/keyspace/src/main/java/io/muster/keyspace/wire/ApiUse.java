@@ -31,7 +31,9 @@ public record ApiUse(String version, List<Fact> facts) {
         V3_ROOT,
         V3_AUTH,
         /// The cluster is dual, and its users and roles, if any, are the same in both APIs.
-        UNDECIDED
+        UNDECIDED,
+        /// Some user has one password for both APIs.
+        SHARED_USER
     }
 
     public ApiUse {

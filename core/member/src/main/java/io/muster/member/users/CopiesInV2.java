@@ -1,11 +1,14 @@
 package io.muster.member.users;
 
+import io.muster.grpc.log.AuthCommandOrBuilder;
 import io.muster.keyspace.AccessOutcome;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.member.MemberView;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -17,12 +20,15 @@ import java.util.function.Supplier;
 public record CopiesInV2(MemberView member, boolean dual, boolean v2Requested) {
     private static final V3Error INCOMPLETE = new V3Error(
             V3Error.Code.FAILED_PRECONDITION,
-            "v3 has this change, but removing v2's copies of the users and roles failed; check them with"
+            "v3 has this change, but updating v2's copies of the users and roles failed; check them with"
                     + " ETCDCTL_API=2 etcdctl user list");
 
     /// Runs the change. This member must have the current users of both APIs.
-    public <A> CompletableFuture<Result<A>> change(Supplier<CompletableFuture<Result<A>>> change) {
-        List<AccessChange> steps = removal();
+    public <A> CompletableFuture<Result<A>> change(
+            AuthCommandOrBuilder command, Supplier<CompletableFuture<Result<A>>> change) {
+        UserCopies before = UserCopies.of(member);
+        List<AccessChange> removal = removal(before, command.hasDisable());
+        List<AccessChange> steps = removal.isEmpty() ? password(command, before) : removal;
         CompletableFuture<Result<A>> chain = change.get();
         for (AccessChange step : steps) {
             // v2 refuses only a step that another request has just made.
@@ -32,14 +38,23 @@ public record CopiesInV2(MemberView member, boolean dual, boolean v2Requested) {
         return chain;
     }
 
-    private List<AccessChange> removal() {
+    // v2's root may download a snapshot, so its former password must not stay valid.
+    private static List<AccessChange> password(AuthCommandOrBuilder command, UserCopies before) {
+        var request = command.getUserChangePassword();
+        if (!command.hasUserChangePassword() || !before.isShared(request.getName())) {
+            return List.of();
+        }
+        String hash = new String(Base64.getDecoder().decode(request.getHashedPassword()), StandardCharsets.UTF_8);
+        return List.of(new AccessChange.UpdateUser(request.getName(), hash, List.of(), List.of()));
+    }
+
+    private List<AccessChange> removal(UserCopies before, boolean disables) {
         List<AccessChange> steps = new ArrayList<>();
-        UserCopies before = UserCopies.of(member);
         if (!(dual || before.hasSharedUser()) || !before.v2HasOnlyCopies()) {
             return steps;
         }
         if (before.v2().enabled()) {
-            if (v2Requested || V2Use.hasHadKeys(member.survey())) {
+            if (!disables && (v2Requested || V2Use.hasHadKeys(member.survey()))) {
                 return steps;
             }
             steps.add(new AccessChange.Disable());

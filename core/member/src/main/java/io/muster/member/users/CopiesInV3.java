@@ -10,6 +10,7 @@ import io.muster.grpc.v3.AuthEnableRequest;
 import io.muster.grpc.v3.AuthRoleAddRequest;
 import io.muster.grpc.v3.AuthRoleDeleteRequest;
 import io.muster.grpc.v3.AuthUserAddRequest;
+import io.muster.grpc.v3.AuthUserChangePasswordRequest;
 import io.muster.grpc.v3.AuthUserDeleteRequest;
 import io.muster.grpc.v3.AuthUserGrantRoleRequest;
 import io.muster.keyspace.AccessOutcome;
@@ -48,7 +49,7 @@ public record CopiesInV3(MemberView member, boolean dual) {
             }
             UserCopies before = UserCopies.of(member);
             List<AuthCommand.Builder> copy = inBoth && before.isUndecided() ? copy(change, before) : List.of();
-            List<AuthCommand.Builder> steps = copy.isEmpty() ? removal(before) : copy;
+            List<AuthCommand.Builder> steps = copy.isEmpty() ? ofOwnChange(change, before) : copy;
             return member.change(change)
                     .thenCompose(outcome ->
                             outcome instanceof AccessOutcome done && !(done.verdict() instanceof AccessVerdict.Refused)
@@ -68,8 +69,7 @@ public record CopiesInV3(MemberView member, boolean dual) {
                 List.of(AuthCommand.newBuilder()
                         .setUserAdd(AuthUserAddRequest.newBuilder()
                                 .setName(user.name())
-                                .setHashedPassword(Base64.getEncoder()
-                                        .encodeToString(user.passwordHash().getBytes(StandardCharsets.UTF_8)))));
+                                .setHashedPassword(encoded(user.passwordHash()))));
             case AccessChange.CreateRole create
             when create.role().permissions().isEmpty() ->
                 List.of(AuthCommand.newBuilder()
@@ -86,7 +86,28 @@ public record CopiesInV3(MemberView member, boolean dual) {
         };
     }
 
-    // v2's authentication then protects v3, and no former password stays valid there.
+    // A user of both APIs keeps one password, and changing it shows no preference for either.
+    private List<AuthCommand.Builder> ofOwnChange(AccessChange change, UserCopies before) {
+        List<AuthCommand.Builder> removal = removal(before);
+        return switch (change) {
+            case AccessChange.PutUser user
+            when before.isShared(user.name()) -> password(user.name(), user.passwordHash());
+            case AccessChange.UpdateUser user
+            when removal.isEmpty() && before.isShared(user.name()) -> password(user.name(), user.passwordHash());
+            default -> removal;
+        };
+    }
+
+    private static List<AuthCommand.Builder> password(String name, String hash) {
+        var request = AuthUserChangePasswordRequest.newBuilder().setName(name).setHashedPassword(encoded(hash));
+        return hash.isEmpty() ? List.of() : List.of(AuthCommand.newBuilder().setUserChangePassword(request));
+    }
+
+    private static String encoded(String hash) {
+        return Base64.getEncoder().encodeToString(hash.getBytes(StandardCharsets.UTF_8));
+    }
+
+    // v2's authentication then protects v3.
     private List<AuthCommand.Builder> removal(UserCopies before) {
         List<AuthCommand.Builder> steps = new ArrayList<>();
         if (!(dual || before.hasSharedUser()) || !before.v3HasOnlyCopies()) {

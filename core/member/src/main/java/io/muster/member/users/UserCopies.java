@@ -41,11 +41,14 @@ public record UserCopies(Access v2, AuthState v3) {
                 && v3.roleNames().stream().allMatch(this::isCopiedRole);
     }
 
+    /// Whether this user is the same in both APIs.
+    boolean isShared(String name) {
+        return v2.user(name).filter(this::isShared).isPresent();
+    }
+
     private boolean isCopiedUser(String name) {
         StoredUser user = v3.user(name);
-        return user != null
-                && isPlain(name, user.getRolesList())
-                && v2.user(name).filter(this::isShared).isPresent();
+        return user != null && isPlain(name, user.getRolesList()) && isShared(name);
     }
 
     private boolean isCopiedRole(String name) {

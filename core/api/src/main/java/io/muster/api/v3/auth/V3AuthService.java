@@ -311,8 +311,10 @@ public final class V3AuthService implements V3Service {
         return closed != null
                 ? CompletableFuture.completedFuture(closed.result())
                 : new CopiesInV2(context.member(), mode.dual(), mode.v2() == Emulation.V2Api.SERVED)
-                        .change(() -> context.propose(
-                                V3Command.newBuilder().setAuth(command), call.identity(), Message.class));
+                        .change(
+                                command,
+                                () -> context.propose(
+                                        V3Command.newBuilder().setAuth(command), call.identity(), Message.class));
     }
 
     private <Q extends Message> V3Method<Q, Message> change(
