@@ -182,8 +182,11 @@ class BackupCommandsTest {
         assertContains("(revision 2, ", ok("verify"));
         restore("--time=" + Files.readString(root.resolve("moment")).strip());
         try (Server restored = new Server(root.resolve("restored"))) {
+            // The restored member may not have published its client URLs yet.
             CommandLine read = CommandLine.run(
-                    Map.of("ETCDCTL_API", "2"), "", List.of("--endpoints=" + restored.url(), "get", "/precious"));
+                    Map.of("ETCDCTL_API", "2"),
+                    "",
+                    List.of("--no-sync", "--endpoints=" + restored.url(), "get", "/precious"));
             assertEquals("during-the-outage\n", read.out(), read.err());
         }
     }
