@@ -250,7 +250,7 @@ class LaunchersIT {
         List<String> program = List.of(
                 "env",
                 "MUSTER_JAVA_OPTS=-XX:TieredStopAtLevel=1 " + TELL_USE,
-                image.program("etcd").toString());
+                image.program("etcd2").toString());
         try (StaticCluster cluster = StaticCluster.start(program, directory, 1)) {
             assertTrue(cluster.client(0).set("/a", "1").ok());
             for (String path : List.of("/", "/keys", "/keys/a", "/log-in")) {
