@@ -11,6 +11,7 @@ import io.muster.grpc.log.V3Command;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.backend.NoRows;
 import io.muster.mvcc.backend.Overlay;
 import io.muster.mvcc.backend.TableReader;
 import java.util.Collection;
