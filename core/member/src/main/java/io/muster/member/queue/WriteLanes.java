@@ -1,6 +1,7 @@
 package io.muster.member.queue;
 
 import io.muster.common.os.HeapShare;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,10 @@ final class WriteLanes {
     private static final int MIN_WINDOW_BYTES = 2 << 20;
     private static final int MAX_WINDOW_BYTES = 4 << 20;
     private static final int SLOW_COMMITS_PER_TIMEOUT = 8;
+    // A small write waits for all bytes in flight. So while there are small writes, the window holds only what keeps
+    // the disks and links busy, which depends on the round trip.
+    private static final int SHORT_WINDOW_BYTES = 512 << 10;
+    private static final long SHORT_WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
     // Each further lane is for writes of four times the size; the last one starts at 1 MiB.
     private static final int FIRST_LANE_BYTES = 1 << 10;
     private static final int LANES = 7;
@@ -25,6 +30,8 @@ final class WriteLanes {
     private final Lane[] lanes = new Lane[LANES];
     private final long timeoutNanos;
     private long windowBytes = MIN_WINDOW_BYTES;
+    private long shortWindowBytes = MAX_WINDOW_BYTES;
+    private long shortenedNanos;
     private long unbudgetedBytes;
     private int waitingV2;
 
@@ -134,6 +141,21 @@ final class WriteLanes {
         }
     }
 
+    /// Shortens the window for a while.
+    ///
+    /// @param distance see [io.muster.consensus.PipelineDepth#additional]
+    void shortenWindow(int distance, long nowNanos) {
+        shortWindowBytes = SHORT_WINDOW_BYTES * (1L + distance);
+        shortenedNanos = nowNanos;
+    }
+
+    /// Ends the effect of [#shortenWindow] once it is due.
+    void restoreWindow(long nowNanos) {
+        if (nowNanos - shortenedNanos > SHORT_WINDOW_NANOS) {
+            shortWindowBytes = MAX_WINDOW_BYTES;
+        }
+    }
+
     void restartTimeouts(long nowNanos) {
         for (Lane lane : lanes) {
             lane.movedNanos = nowNanos;
@@ -195,7 +217,8 @@ final class WriteLanes {
             used += lane.waitingBytes + lane.bytesInFlight > 0 ? 1 : 0;
             inFlight += lane.bytesInFlight;
         }
-        return inFlight < windowBytes ? windowBytes : windowBytes / used;
+        long window = Math.min(windowBytes, shortWindowBytes);
+        return inFlight < window ? window : window / used;
     }
 
     private Lane laneOf(Write write) {

@@ -33,6 +33,7 @@ public final class WriteQueue {
     /// small entries with an fsync each, which takes CPU time from a store that is already behind.
     private static final int UNAPPLIED_V3_BATCHES = 3;
 
+    private static final int SMALL_ENTRY_BYTES = 16 << 10;
     private static final int COMMAND_OVERHEAD = 32;
 
     /// The sender of batches to the leader.
@@ -150,6 +151,20 @@ public final class WriteQueue {
         sendFrom(ready);
     }
 
+    /// Call for each applied entry, whichever member proposed it: all members' small writes wait behind this one's
+    /// large writes.
+    public void entryApplied(int bytes) {
+        if (bytes >= SMALL_ENTRY_BYTES) {
+            return;
+        }
+        lock.lock();
+        try {
+            lanes.shortenWindow(depth.additional(), scheduler.nanoTime());
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// The log certainly does not contain the batch. It is sent again after a pause.
     public void refused(long number) {
         lock.lock();
@@ -210,6 +225,7 @@ public final class WriteQueue {
         List<Write> late;
         lock.lock();
         try {
+            lanes.restoreWindow(now);
             late = lanes.removeTimedOut(now);
             moveTimedOut(toRepeat, now, late);
             moveTimedOut(sent.values(), now, late);

@@ -162,6 +162,7 @@ public final class ReplicatedKeyspace implements Keyspace {
         if (memory != null) {
             memory.applied(batch.encoded().length);
         }
+        writes.entryApplied(batch.encoded().length);
         if (batch.origin() == self) {
             // Also after its timeout: by now, the others may lack the quorum to commit another.
             if (writes.hasSent(batch.number()) && !engine().counts()) {

@@ -122,6 +122,31 @@ class WriteLanesTest {
     }
 
     @Test
+    void smallWritesOfAnyMemberShortenTheWindowForASecond() {
+        queue.entryApplied(SMALL);
+        submit(30, 300_000);
+        assertEquals(2, inFlight.size());
+
+        pass(900);
+        queue.entryApplied(300_000);
+        assertEquals(2, inFlight.size());
+        pass(200);
+        assertEquals(7, inFlight.size());
+    }
+
+    @Test
+    void distantMembersKeepALongerWindowBesideSmallWrites() {
+        submit(1, SMALL);
+        pass(7);
+        commit();
+        queue.entryApplied(SMALL);
+
+        submit(30, 300_000);
+
+        assertEquals(6, inFlight.size());
+    }
+
+    @Test
     void aSmallWriteInFlightLeavesTheWindowToLargeOnes() {
         submit(1, SMALL);
         submit(3, LARGE);
