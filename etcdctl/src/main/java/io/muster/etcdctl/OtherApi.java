@@ -46,8 +46,8 @@ record OtherApi(Terminal terminal, V3Line line, Cluster cluster) {
         }
         ApiUse use = ApiProbe.of(cluster).useWithUsers();
         if (command instanceof AccessSubcommand.ChangePassword user) {
-            if (use.has(user.name().equals("root") ? Fact.V3_ROOT : Fact.V3_USERS) && !use.has(Fact.SHARED_USER)) {
-                terminal.printError("This changed v2's user. v3's users are unchanged; use ETCDCTL_API=3 for them.");
+            if (use.has(user.name().equals("root") ? Fact.V3_ROOT : Fact.V3_USERS)) {
+                V2Access.passwordNotice(use, 2, 3).ifPresent(terminal::printError);
             }
         } else if (command instanceof AccessSubcommand.Switch change) {
             if (!change.enabled() && use.has(Fact.V3_AUTH)) {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.keyspace.access.AccessChange;
+import io.muster.keyspace.server.KeyspaceServer;
 import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.config.Etcd2Signs;
 import io.muster.keyspace.server.config.ServerConfig;
@@ -108,6 +110,45 @@ class DualUsersTest {
         assertEquals(new CommandLine(0, "Password updated\n", ""), changed);
         assertNotEquals(0, run(V2 + "-u root:pw user list", "").exitCode());
         ok(V2 + "-u root:new user list", "--user root:new auth disable", "put a 1");
+    }
+
+    @Test
+    void removingTheGuestAsAdvisedKeepsV3Authentication() throws Exception {
+        ok("user add root:pw", "auth enable", V2 + "-u root:pw role remove guest");
+        ok("--user root:pw user add app:secret", "--user root:pw user grant-role app root");
+        assertEquals(0, v3("--user app:secret put a 1").exitCode());
+
+        // Only the removal of the guest protects v2's keys, so v3 must not undo it.
+        ok("--user root:pw user delete app", "--user root:pw auth disable", V2 + "-u root:pw set /a 1");
+        assertNotEquals(0, run(V2 + "get /a", "").exitCode());
+    }
+
+    @Test
+    void v3DeletesTheCopiesThatV2Keeps() throws Exception {
+        ok("user add root:pw", "user add app:secret", "role add app", "auth enable", V2 + "set /guest 1");
+        ok("--user root:pw user delete app", "--user root:pw role delete app");
+        assertEquals("root\n", run(V2 + "-u root:pw user list", "").out());
+        assertEquals("guest\nroot\n", run(V2 + "-u root:pw role list", "").out());
+        ok("--user root:pw auth disable", "put a 1");
+    }
+
+    @Test
+    void passwdWarnsOfANamesakeBesideASharedUser() throws Exception {
+        ok("user add root:pw", "auth enable", V2 + "set /guest 1");
+        ok("--user root:pw user add joe:three", V2 + "-u root:pw user add joe:two");
+        CommandLine ofV3 = run("--user root:pw user passwd joe --interactive=false", "new\n");
+        assertTrue(ofV3.err().contains("v2's users are unchanged"), ofV3.err());
+        CommandLine ofV2 = run(V2 + "-u root:pw user passwd joe", "new\n");
+        assertTrue(ofV2.err().contains("v3's users are unchanged"), ofV2.err());
+    }
+
+    // As when a member of 0.3.0 serves the request, or the step in v3 fails.
+    @Test
+    void v3ChangeKeepsAuthenticationThatOnlyV2Has() throws Exception {
+        ok("user add root:pw");
+        ((KeyspaceServer) server).view().change(new AccessChange.Enable()).join();
+        ok("--user root:pw role add app");
+        assertNotEquals(0, v3("put a 1").exitCode());
     }
 
     @Test

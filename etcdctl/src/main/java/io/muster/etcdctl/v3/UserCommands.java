@@ -112,10 +112,10 @@ final class UserCommands {
         var request = AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword(readPassword(run, name));
         var response = client.call(request.build(), AuthUserChangePasswordResponse.class);
         run.printer().confirmation(response, response.getHeader(), "Password updated");
-        if (V2Access.has(run, name.equals("root") ? Fact.V2_ROOT : Fact.V2_USERS)
-                && !V2Access.has(run, Fact.SHARED_USER)) {
-            run.printer().warn("This changed v3's user. v2's users are unchanged; use ETCDCTL_API=2 for them.");
-        }
+        V2Access.served(run)
+                .filter(use -> use.has(name.equals("root") ? Fact.V2_ROOT : Fact.V2_USERS))
+                .flatMap(use -> V2Access.passwordNotice(use, 3, 2))
+                .ifPresent(run.printer()::warn);
         return ExitCode.OK;
     }
 

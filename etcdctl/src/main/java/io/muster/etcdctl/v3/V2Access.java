@@ -30,6 +30,16 @@ public final class V2Access {
                 + "  ETCDCTL_API=2 etcdctl user remove root\nThen " + repeat;
     }
 
+    /// What to say after `user passwd` in one API, if the other may still accept the former password.
+    public static Optional<String> passwordNotice(ApiUse use, int changed, int other) {
+        if (use.has(Fact.SHARED_USER) && !use.has(Fact.NAMESAKES)) {
+            return Optional.empty();
+        }
+        return Optional.of("This changed v" + changed + "'s user. v" + other + "'s users are unchanged"
+                + (use.has(Fact.SHARED_USER) ? ", unless one user add created this user in both" : "")
+                + "; use ETCDCTL_API=" + other + " for them.");
+    }
+
     /// Whether the user has not chosen an API, and this is true of the cluster's v2 API.
     static boolean has(Invocation run, Fact fact) throws CommandFailure {
         return served(run).filter(use -> use.has(fact)).isPresent();

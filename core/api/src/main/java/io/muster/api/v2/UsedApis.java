@@ -35,6 +35,7 @@ final class UsedApis {
     // Users of both APIs count for v2, whose lines also reach v3, unless only v3 has keys.
     private void discountCopies(UserCopies copies, boolean dual) {
         note(Fact.SHARED_USER, copies.hasSharedUser());
+        note(Fact.NAMESAKES, facts.contains(Fact.SHARED_USER) && copies.hasNamesakes());
         if (!dual || !copies.isUndecided()) {
             return;
         }

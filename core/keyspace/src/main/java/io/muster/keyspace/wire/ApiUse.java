@@ -33,7 +33,9 @@ public record ApiUse(String version, List<Fact> facts) {
         /// The cluster is dual, and its users and roles, if any, are the same in both APIs.
         UNDECIDED,
         /// Some user has one password for both APIs.
-        SHARED_USER
+        SHARED_USER,
+        /// Beside such a user, another name has a different password in each API.
+        NAMESAKES
     }
 
     public ApiUse {

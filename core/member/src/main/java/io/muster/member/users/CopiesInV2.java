@@ -3,6 +3,7 @@ package io.muster.member.users;
 import io.muster.grpc.log.AuthCommandOrBuilder;
 import io.muster.keyspace.AccessOutcome;
 import io.muster.keyspace.access.AccessChange;
+import io.muster.keyspace.access.Role;
 import io.muster.member.MemberView;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -28,7 +29,7 @@ public record CopiesInV2(MemberView member, boolean dual, boolean v2Requested) {
             AuthCommandOrBuilder command, Supplier<CompletableFuture<Result<A>>> change) {
         UserCopies before = UserCopies.of(member);
         List<AccessChange> removal = removal(before, command.hasDisable());
-        List<AccessChange> steps = removal.isEmpty() ? password(command, before) : removal;
+        List<AccessChange> steps = removal.isEmpty() ? update(command, before) : removal;
         CompletableFuture<Result<A>> chain = change.get();
         for (AccessChange step : steps) {
             // v2 refuses only a step that another request has just made.
@@ -36,6 +37,25 @@ public record CopiesInV2(MemberView member, boolean dual, boolean v2Requested) {
                     .thenApply(outcome -> outcome instanceof AccessOutcome ? last : INCOMPLETE.<A>result())));
         }
         return chain;
+    }
+
+    // Keeps the copies that stay in step. A user with roles in v2 is no longer just a copy.
+    private static List<AccessChange> update(AuthCommandOrBuilder command, UserCopies before) {
+        String user = command.getUserDelete().getName();
+        if (command.hasUserDelete()
+                && before.isShared(user)
+                && before.v2().user(user).orElseThrow().roleNames().isEmpty()) {
+            return List.of(new AccessChange.DeleteUser(user));
+        }
+        String role = command.getRoleDelete().getRole();
+        if (command.hasRoleDelete()
+                && before.hasSharedUser()
+                && before.v2HasOnlyCopies()
+                && !role.equals(Role.GUEST)
+                && before.v2().roles().containsKey(role)) {
+            return List.of(new AccessChange.DeleteRole(role));
+        }
+        return password(command, before);
     }
 
     // v2's root may download a snapshot, so its former password must not stay valid.
@@ -54,7 +74,9 @@ public record CopiesInV2(MemberView member, boolean dual, boolean v2Requested) {
             return steps;
         }
         if (before.v2().enabled()) {
-            if (!disables && (v2Requested || V2Use.hasHadKeys(member.survey()))) {
+            // Without v3's authentication, v2's is all that protects either API.
+            boolean needed = !before.v3().enabled() || v2Requested || V2Use.hasHadKeys(member.survey());
+            if (needed && !disables) {
                 return steps;
             }
             steps.add(new AccessChange.Disable());

@@ -19,6 +19,7 @@ import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.access.AccessVerdict;
+import io.muster.keyspace.access.Role;
 import io.muster.member.MemberView;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -94,6 +95,9 @@ public record CopiesInV3(MemberView member, boolean dual) {
             when before.isShared(user.name()) -> password(user.name(), user.passwordHash());
             case AccessChange.UpdateUser user
             when removal.isEmpty() && before.isShared(user.name()) -> password(user.name(), user.passwordHash());
+            // Users of v3 are advised to do this too.
+            case AccessChange.DeleteRole role
+            when role.name().equals(Role.GUEST) && before.v3().enabled() -> List.of();
             default -> removal;
         };
     }

@@ -21,14 +21,21 @@ public record UserCopies(Access v2, AuthState v3) {
         return v2.users().values().stream().anyMatch(this::isShared);
     }
 
+    /// Whether a name has a different password in each API.
+    public boolean hasNamesakes() {
+        return v2.users().values().stream().anyMatch(user -> v3.user(user.name()) != null && !isShared(user));
+    }
+
     /// Whether no step has shown which API is meant. That is also true without any user.
     public boolean isUndecided() {
         return v2HasOnlyCopies() && v3HasOnlyCopies();
     }
 
-    /// Whether v2 has no user, role or grant of its own.
+    /// Whether v2 has no user, role or grant of its own, and has not been closed to guests.
     public boolean v2HasOnlyCopies() {
-        return v2.users().values().stream().allMatch(user -> isShared(user) && isPlain(user.name(), user.roleNames()))
+        return (!v2.enabled() || v2.roles().containsKey(Role.GUEST))
+                && v2.users().values().stream()
+                        .allMatch(user -> isShared(user) && isPlain(user.name(), user.roleNames()))
                 && v2.roles().values().stream()
                         .allMatch(role -> role.equals(Role.DEFAULT_GUEST)
                                 || (role.permissions().isEmpty() && v3.role(role.name()) != null));
