@@ -1,5 +1,6 @@
 package io.muster.offline;
 
+import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.V3Dump;
@@ -13,6 +14,7 @@ import io.muster.storage.DirectoryChecksums;
 import io.muster.storage.EtcdGuard;
 import io.muster.storage.MemberDir;
 import io.muster.storage.MemberIdentity;
+import io.muster.storage.ModeFile;
 import io.muster.storage.Scratch;
 import io.muster.storage.StoppedDir;
 import io.muster.storage.Storage;
@@ -134,14 +136,15 @@ public final class NewCluster {
         create(
                 dataDir,
                 walDir,
-                new SnapshotStamp(image.logTime(), v3 != null),
+                image,
+                v3 != null,
                 made -> StoredState.found(made, walDir, identity, withoutMachines(image), v3));
     }
 
     /// The same with a history ID that is known beforehand, and with open places up to a target size.
     public void beginSuccessor(Path dataDir, StoreImage image, @Nullable V3Dump v3, long history, int targetSize)
             throws IOException {
-        create(dataDir, null, new SnapshotStamp(image.logTime(), v3 != null), made -> {
+        create(dataDir, null, image, v3 != null, made -> {
             try (Storage storage = StoredState.create(made, null, identity, image, v3)) {
                 StoredState.succeed(storage, withoutMachines(image), v3, history, targetSize);
             } catch (IOException e) {
@@ -150,8 +153,9 @@ public final class NewCluster {
         });
     }
 
-    private void create(Path dataDir, @Nullable Path walDir, SnapshotStamp stamp, Consumer<Path> content)
+    private void create(Path dataDir, @Nullable Path walDir, StoreImage image, boolean hasV3, Consumer<Path> content)
             throws IOException {
+        SnapshotStamp stamp = new SnapshotStamp(image.logTime(), hasV3);
         Path member = MemberDir.in(dataDir);
         requireUnused(dataDir, walDir);
         try (Scratch scratch = Scratch.in(dataDir)) {
@@ -159,6 +163,10 @@ public final class NewCluster {
             content.accept(scratch.directory());
             if (origin.isPresent()) {
                 origin.get().save(scratch.directory());
+            }
+            // The peer port opens before the member has read its state.
+            if (!image.cluster().mode().equals(ClusterMode.UNSET)) {
+                ModeFile.write(scratch.directory(), image.cluster().mode());
             }
             if (backupOrigin.isPresent()) {
                 BackupFile.ORIGIN.save(made, backupOrigin.get());
