@@ -169,7 +169,7 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
                 && peers().required()
                 && isSecure(peerUrls())) {
             warnings.add(
-                    "a peer's address is not matched against its certificate, as in etcd 2.3; --compat=3.4 enables this check");
+                    "a peer's address is not matched against its certificate, as in etcd 2.3; --compat=3.5 enables this check");
         }
         return warnings;
     }

@@ -13,6 +13,8 @@ import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.keyspace.server.config.Etcd2Signs;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.offline.Backup;
+import io.muster.offline.NewCluster;
 import io.muster.storage.ModeFile;
 import io.muster.testing.Eventually;
 import java.io.IOException;
@@ -109,13 +111,25 @@ class DualModeTest {
     }
 
     @Test
+    void restoredMemberHasTheModeBeforeItStarts() throws Exception {
+        KeyspaceServer founder = (KeyspaceServer) start(first, "--initial-cluster=" + first.listed());
+        Eventually.await(
+                "the mode in the log", () -> founder.view().cluster().mode().isDual());
+        founder.close();
+
+        Backup backup = Backup.of(first.dataDir(), null, root);
+        NewCluster.alone(backup).begin(root.resolve("restored"), null, backup.image());
+        assertEquals(modeOf(AS_ETCD), ModeFile.read(root.resolve("restored")));
+    }
+
+    @Test
     void caAloneLeavesOnlyV2KeysOpenAlsoBehindAProxy() throws Exception {
         TestAuthority ca = new TestAuthority("ca");
         ca.write(root.resolve("ca.crt"));
         ca.issue("m", "EC", names("127.0.0.1")).write(root.resolve("m.crt"), root.resolve("m.key"), true);
         // With the CA's name, so that the client sends it.
         new TestAuthority("ca")
-                .issue("x", "EC", names("127.0.0.1"))
+                .issue("stranger", "EC", names("127.0.0.1"))
                 .write(root.resolve("x.crt"), root.resolve("x.key"), true);
         List<Path> trusted = List.of(root.resolve("ca.crt"));
         var anonymous = new TlsFiles(null, null, trusted);
@@ -136,15 +150,35 @@ class DualModeTest {
                     proxy,
                     Stream.concat(Stream.of("--proxy=on"), Stream.of(tls)).toArray(String[]::new));
             awaitHealth(known, proxy);
+            requireGuardedFrontPageWithoutV2(new V3Browser(known, member), anonymous, proxy);
             for (Place place : List.of(member, proxy)) {
                 assertEquals(200, putV3(known, place).statusCode());
                 assertEquals(200, known.get(place.clientUrl() + "/v2/snapshot").statusCode());
                 assertTrue(new V3Browser(known, place).get(200, "/").contains("<dt>v3 revision"));
                 requireOnlyV2Keys(anonymous, place);
                 requireOnlyV2Keys(stranger, place);
+                assertTrue(known.get(place.clientUrl() + "/debug/vars").body().contains("cmdline"));
             }
+            // The audit log and the request limits use the same names.
+            String clients = known.get(member.clientUrl() + "/muster/clients").body();
+            assertTrue(clients.contains("CN=ca"), clients);
+            assertFalse(clients.contains("stranger"), clients);
         }
         assertFalse(admits(member.peer(), anonymous.context()));
+    }
+
+    // The front page then belongs to v3, and the member sees only the proxy's certificate.
+    private void requireGuardedFrontPageWithoutV2(V3Browser admin, TlsFiles identity, Place proxy) throws Exception {
+        admin.api("auth/user/add", "{'name':'root','password':'pw'}");
+        admin.api("auth/user/grant", "{'user':'root','role':'root'}");
+        admin.api("auth/enable", "{}");
+        try (Servers client = client(identity)) {
+            assertTrue(new V3Browser(client, proxy).get(403, "/").contains("needs a client certificate"));
+        }
+        admin.token = admin.api("auth/authenticate", "{'name':'root','password':'pw'}")
+                .at("/token")
+                .asText();
+        admin.api("auth/disable", "{}");
     }
 
     private void requireOnlyV2Keys(TlsFiles identity, Place place) throws Exception {
@@ -152,6 +186,7 @@ class DualModeTest {
             assertTrue(client.put(place, "/a", "1") < 300);
             assertEquals(200, client.get(place.clientUrl() + "/v2/members").statusCode());
             assertFalse(new V3Browser(client, place).get(200, "/").contains("<dt>v3 revision"));
+            assertFalse(client.get(place.clientUrl() + "/debug/vars").body().contains("cmdline"));
             for (HttpResponse<String> refused : List.of(
                     putV3(client, place),
                     client.get(place.clientUrl() + "/v2/snapshot"),

@@ -2,8 +2,8 @@ package io.muster.api.clients;
 
 import io.muster.common.secret.CertifiedClient;
 import io.muster.common.tls.SubjectNames;
+import io.muster.http.tls.ClientAdmission;
 import io.muster.http.tls.RequestCertificates;
-import io.muster.http.tls.ServerTls;
 import io.muster.traffic.Sender;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,7 +11,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.function.Function;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
@@ -50,7 +49,8 @@ public final class Senders {
                 ? headers.getValuesList(HttpHeader.X_FORWARDED_FOR).getLast()
                 : "";
         boolean proxy = RequestCertificates.isProxy(endPoint);
-        Optional<X509Certificate> shown = proxy ? RequestCertificates.of(request) : ServerTls.certificate(endPoint);
+        Optional<X509Certificate> shown =
+                proxy ? RequestCertificates.of(request) : ClientAdmission.certificate(endPoint);
         return of(endPoint, named(endPoint, shown), proxy, claimed);
     }
 
@@ -60,7 +60,7 @@ public final class Senders {
         boolean proxy = RequestCertificates.isProxy(endPoint);
         return of(
                 endPoint,
-                proxy ? forwarded(endPoint, metadata) : named(endPoint, ServerTls.certificate(endPoint)),
+                proxy ? forwarded(endPoint, metadata) : named(endPoint, ClientAdmission.certificate(endPoint)),
                 proxy,
                 claimed == null ? "" : claimed);
     }
@@ -78,18 +78,13 @@ public final class Senders {
 
     /// Who has opened a connection that has carried no request; empty for a proxy, or if it is too early to tell.
     static Optional<Sender> ofUnused(EndPoint socket) {
-        // Not ServerTls.certificate: Jetty would keep its result from the middle of a handshake.
+        // Not through the end point: Jetty would keep its result from the middle of a handshake.
         if (socket.getConnection() instanceof SslConnection tls) {
-            try {
-                var shown = (X509Certificate) tls.getSSLEngine().getSession().getPeerCertificates()[0];
-                return CertifiedClient.of(shown).orElse(null) instanceof CertifiedClient.Proxy
-                        ? Optional.empty()
-                        : Optional.of(of(socket, new Named("", shown), false, ""))
-                                .filter(_ -> socket.isOpen());
-            } catch (SSLPeerUnverifiedException _) {
-                // A slow handshake is no anonymous client. One without a certificate appears with its first request.
-                return Optional.empty();
-            }
+            // A slow handshake is no anonymous client. One without a certificate appears with its first request.
+            return ClientAdmission.certificate(tls.getSSLEngine().getSession())
+                    .filter(shown -> !(CertifiedClient.of(shown).orElse(null) instanceof CertifiedClient.Proxy))
+                    .map(shown -> of(socket, new Named("", shown), false, ""))
+                    .filter(_ -> socket.isOpen());
         }
         return System.currentTimeMillis() - socket.getCreatedTimeStamp() < UNUSED_MILLIS
                 ? Optional.empty()

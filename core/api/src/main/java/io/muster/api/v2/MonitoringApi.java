@@ -7,6 +7,7 @@ import io.muster.common.bytes.MetricsText;
 import io.muster.host.process.ProcessMeters;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.Routes;
+import io.muster.http.tls.Uncertified;
 import io.muster.member.MemberStores;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
@@ -49,7 +50,10 @@ final class MonitoringApi {
 
     private void variables(Context context) {
         Map<String, Object> variables = new LinkedHashMap<>();
-        if (!member.isPartial() && authenticator.isAdmin(Exchange.of(context))) {
+        Exchange exchange = Exchange.of(context);
+        if (!member.isPartial()
+                && authenticator.isAdmin(exchange)
+                && Uncertified.refusal(exchange.request()).isEmpty()) {
             // The command line may contain a discovery token, which monitoring does not need.
             variables.put("cmdline", DebugVars.commandLine());
         }

@@ -92,7 +92,7 @@ public final class RequestCertificates {
         }
         return request.getAttribute(HEADER) instanceof X509Certificate forwarded
                 ? SubjectNames.commonName(forwarded.getSubjectX500Principal())
-                : ServerTls.commonName(endPoint(request));
+                : ClientAdmission.commonName(endPoint(request));
     }
 
     /// Whether the certificate is that of a proxy on the way, which shows it for all its clients.

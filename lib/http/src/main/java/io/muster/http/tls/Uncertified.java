@@ -14,7 +14,7 @@ public final class Uncertified {
 
     /// The refusal of what needs a certificate; empty if this connection's client may do it.
     public static Optional<String> refusal(EndPoint endPoint) {
-        return ServerTls.uncertified(endPoint).map(Uncertified::text);
+        return ClientAdmission.uncertified(endPoint).map(Uncertified::text);
     }
 
     /// The same for a request, which a proxy may have forwarded.

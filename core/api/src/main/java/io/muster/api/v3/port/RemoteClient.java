@@ -5,8 +5,8 @@ import io.muster.api.clients.Senders;
 import io.muster.api.v3.call.V3Client;
 import io.muster.common.admission.Allowance;
 import io.muster.grpc.V2Report;
+import io.muster.http.tls.ClientAdmission;
 import io.muster.http.tls.RequestCertificates;
-import io.muster.http.tls.ServerTls;
 import io.muster.http.tls.Uncertified;
 import io.muster.keyspace.access.User;
 import io.muster.mvcc.api.Outline;
@@ -83,7 +83,7 @@ public final class RemoteClient implements V3Client, ResponseMemory {
         String via = metadata.apply("via");
         boolean other = metadata.apply("forwarded") != null || metadata.apply("x-forwarded-for") != null;
         if (via == null) {
-            return other ? Optional.empty() : ServerTls.commonName(endPoint);
+            return other ? Optional.empty() : ClientAdmission.commonName(endPoint);
         }
         // On the gateway, the client chooses all metadata.
         return viaGateway || other || via.contains(",")
