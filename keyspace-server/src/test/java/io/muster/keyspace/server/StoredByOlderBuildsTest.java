@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.server.config.Etcd2Signs;
 import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.offline.BoltSnapshot;
 import io.muster.offline.NewCluster;
@@ -17,9 +18,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Data directories that older builds left, each as it was.
@@ -130,6 +133,20 @@ class StoredByOlderBuildsTest {
             assertContains(
                     "authentication failed",
                     v3(servers, place, "auth/authenticate", "'name':'alice','password':'root-v3'"));
+        }
+    }
+
+    // 0.2.0 has no mode file, and 0.3.0 keeps mode 2.3 out of the log.
+    @ParameterizedTest
+    @CsvSource({OldData.OF_4BB08AA4 + ",data", OldData.OUTAGE_OF_4DCD54F2 + ",live/m1"})
+    void startWithoutASignDoesNotMakeTheClusterDual(String release, String data) throws Exception {
+        OldData.unpack(release, root);
+        try (Servers servers = new Servers(root)) {
+            Servers.Place place = servers.place("old");
+            Files.move(root.resolve(data), place.dataDir());
+            servers.start(place.flags(), Map.of(Etcd2Signs.PROGRAM, "etcd"));
+            Eventually.await("a write", () -> servers.put(place, "/new", "1") < 300);
+            assertContains("2.3.8", servers.get(place.clientUrl() + "/version").body());
         }
     }
 
