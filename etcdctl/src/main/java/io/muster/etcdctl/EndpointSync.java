@@ -56,7 +56,8 @@ final class EndpointSync {
             throw CommandFailure.error(
                     ExitCode.SERVER_ERROR,
                     "client: neither /v2/members nor /v2/peers is served; is the endpoint an etcd server?"
-                            + " If it serves only v3, use the commands and options of: ETCDCTL_API=3 etcdctl help");
+                            + " If it serves only v3, use the commands and options of: ETCDCTL_API=3 etcdctl help."
+                            + " v3 authentication closes a v2 API that was never used, unless the member has --enable-v2=true");
         }
         List<Endpoint> learned = new ArrayList<>();
         for (String url : reply.text().strip().split(", ", -1)) {

@@ -104,9 +104,9 @@ class DualModeTest {
         Eventually.await("a write", () -> servers.put(first, "/a", "1") < 300);
 
         start(late, all);
-        Eventually.await(
-                "the cluster's mode", () -> ModeFile.read(late.dataDir()).equals(ClusterMode.UNSET));
-        assertTrue(version(late).contains("2.3.8"));
+        // The file comes first, because a restart would otherwise bring the member's own rules back.
+        Eventually.await("the cluster's version", () -> version(late).contains("2.3.8"));
+        assertEquals(ClusterMode.UNSET, ModeFile.read(late.dataDir()));
         assertEquals(ClusterMode.UNSET, old.view().cluster().mode());
     }
 
@@ -146,6 +146,10 @@ class DualModeTest {
         start(member, tls);
         try (Servers known = client(new TlsFiles(root.resolve("m.crt"), root.resolve("m.key"), trusted))) {
             awaitHealth(known, member);
+            // Also while v3 is unused, or the first client to come could make itself root.
+            try (Servers client = client(anonymous)) {
+                assertEquals(403, addRoot(client, member).statusCode());
+            }
             servers.startProxy(
                     proxy,
                     Stream.concat(Stream.of("--proxy=on"), Stream.of(tls)).toArray(String[]::new));
@@ -191,7 +195,7 @@ class DualModeTest {
                     putV3(client, place),
                     client.get(place.clientUrl() + "/v2/snapshot"),
                     client.send("POST", place, "/v2/members", JSON, "{\"peerURLs\":[\"https://127.0.0.1:1\"]}"),
-                    client.send("PUT", place, "/v2/auth/users/root", JSON, "{\"user\":\"root\",\"password\":\"p\"}"))) {
+                    addRoot(client, place))) {
                 assertEquals(403, refused.statusCode(), refused.uri() + ": " + refused.body());
                 assertTrue(refused.body().contains("needs a client certificate"), refused.body());
             }
@@ -201,6 +205,10 @@ class DualModeTest {
     private Servers client(TlsFiles identity) throws Exception {
         return new Servers(
                 root, HttpClient.newBuilder().sslContext(identity.context()).build());
+    }
+
+    private static HttpResponse<String> addRoot(Servers client, Place place) throws IOException, InterruptedException {
+        return client.send("PUT", place, "/v2/auth/users/root", JSON, "{\"user\":\"root\",\"password\":\"p\"}");
     }
 
     private static HttpResponse<String> putV3(Servers client, Place place) throws IOException, InterruptedException {

@@ -23,8 +23,8 @@ record CertificateGuard(MemberStores member) {
         if (exchange.route().audience() != Audience.ADMIN) {
             return exchange.route().path().startsWith(ClientsConsole.PATH);
         }
-        // Scripts for etcd 2 manage its users without a certificate. But v2 authentication also locks v3's clients out.
+        // Once it is enabled, root's password guards v2's users. Whoever enables it locks all other clients out of v3.
         return !exchange.route().path().startsWith(AuthApi.PREFIX)
-                || (member.v3InUse().isDone() && !member.access().enabled());
+                || !member.access().enabled();
     }
 }
