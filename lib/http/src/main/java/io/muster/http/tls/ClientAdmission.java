@@ -30,6 +30,7 @@ public final class ClientAdmission {
 
     private static final String USER = ClientAdmission.class.getName() + ".user";
     private static final String UNCERTIFIED = ClientAdmission.class.getName() + ".uncertified";
+    private static final String JUDGED = ClientAdmission.class.getName() + ".judged";
 
     private final TlsSource files;
     private final TlsRules rules;
@@ -61,10 +62,11 @@ public final class ClientAdmission {
                 : Optional.of(chain[0]);
     }
 
-    /// The same for a session, whose handshake need not have finished.
+    /// The same for a session, whose handshake need not have finished. Empty until [#admit] has judged it.
     public static Optional<X509Certificate> certificate(SSLSession session) {
         try {
-            return Optional.of(chainOf(session).getFirst()).filter(_ -> session.getValue(UNCERTIFIED) == null);
+            return Optional.of(chainOf(session).getFirst())
+                    .filter(_ -> session.getValue(JUDGED) != null && session.getValue(UNCERTIFIED) == null);
         } catch (SSLPeerUnverifiedException _) {
             return Optional.empty();
         }
@@ -126,6 +128,7 @@ public final class ClientAdmission {
                         .ifPresent(user -> session.putValue(USER, user));
             }
         }
+        session.putValue(JUDGED, true);
     }
 
     private void noteIfUncertified(SSLSession session) {
