@@ -37,6 +37,7 @@ final class MemberMode implements Supplier<Emulation> {
     private final boolean migrated;
     private Optional<JobStatus> saving = Optional.empty();
     private volatile boolean unsaved;
+    private volatile boolean savedAsLate;
     private long failedTicks;
     private long lateTicks;
     private final AtomicBoolean busy = new AtomicBoolean();
@@ -90,7 +91,7 @@ final class MemberMode implements Supplier<Emulation> {
         meters = new VersionMeters(registry)::show;
         meters.accept(emulation.version());
         saving = Optional.of(member.conditions().add(BackgroundJob.DATA_FILES));
-        adopt(member.cluster().mode(), false);
+        adopt(member.cluster().mode(), false, false);
         member.repeat(() -> tick(member), TICK);
     }
 
@@ -100,11 +101,12 @@ final class MemberMode implements Supplier<Emulation> {
         // An initial member may first start when its cluster is years old.
         boolean late = member.missedBootstrap() && !own.equals(late(cluster.mode()));
         boolean yields = late && member.hasCaughtUp() && ++lateTicks > TICKS_FOR_PROPOSALS;
-        if ((retries || yields || !cluster.mode().equals(logged)) && busy.compareAndSet(false, true)) {
+        boolean due = retries || yields || (late && !savedAsLate);
+        if ((due || !cluster.mode().equals(logged)) && busy.compareAndSet(false, true)) {
             // The Raft engine's thread must not wait for the disk.
             Thread.startVirtualThread(() -> {
                 try {
-                    adopt(member.cluster().mode(), yields);
+                    adopt(member.cluster().mode(), late, yields);
                 } finally {
                     busy.set(false);
                 }
@@ -128,8 +130,10 @@ final class MemberMode implements Supplier<Emulation> {
         return chosen.equals(own) ? own : chosen.merge(ofLog);
     }
 
-    private synchronized void adopt(ClusterMode ofLog, boolean yields) {
+    private synchronized void adopt(ClusterMode ofLog, boolean late, boolean yields) {
         ClusterMode merged = (yields ? late(ofLog) : own).merge(ofLog);
+        // After a restart, the member would no longer know that it was late, and propose its own rules.
+        ClusterMode lasting = late ? late(ofLog).merge(ofLog) : merged;
         if (!migrated && !merged.equals(own)) {
             own = merged;
             rules.follow(merged);
@@ -139,10 +143,11 @@ final class MemberMode implements Supplier<Emulation> {
                 meters.accept(emulation.version());
                 explain();
             }
-            save(merged);
-        } else if (unsaved) {
-            save(own);
+            save(lasting);
+        } else if (unsaved || ((late || savedAsLate) && !migrated)) {
+            save(lasting);
         }
+        savedAsLate = late;
         logged = ofLog;
     }
 
