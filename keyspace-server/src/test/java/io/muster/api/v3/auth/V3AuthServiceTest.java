@@ -318,6 +318,30 @@ class V3AuthServiceTest {
     }
 
     @Test
+    void lostPermissionEndsOnlyItsOwnWatch() {
+        addUser(root, "wendy");
+        addUser(root, "shared");
+        call(root, AuthUserGrantRoleRequest.class, "user: 'wendy' role: 'shared'");
+        try (var watch = login(guest, "wendy", "pw").open(WatchRequest.class, WatchResponse.class)) {
+            watch.request(request(WatchRequest.class, "create_request { key: 'wendy' watch_id: 1 }"));
+            assertFalse(watch.next().getCanceled());
+            watch.request(request(WatchRequest.class, "create_request { key: 'shared' watch_id: 2 }"));
+            assertFalse(watch.next().getCanceled());
+
+            call(root, AuthUserRevokeRoleRequest.class, "name: 'wendy' role: 'shared'");
+            root.put("shared", "secret");
+            assertEquals(
+                    request(
+                            WatchResponse.class,
+                            "watch_id: 2 canceled: true cancel_reason: 'rpc error: code = PermissionDenied desc = "
+                                    + PERMISSION_DENIED.text() + "'"),
+                    watch.next().toBuilder().clearHeader().build());
+            long revision = root.put("wendy", "1");
+            assertEquals(revision, watch.next().getEvents(0).getKv().getModRevision());
+        }
+    }
+
+    @Test
     void expiredTokenRefusesOnlyTheNewWatch() throws StartFailure {
         TestClient admin = login(client("--auth-token-ttl=3600"), "root", "pw");
         assertRefusesOnlyTheNewWatch(

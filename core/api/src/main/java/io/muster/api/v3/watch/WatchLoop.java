@@ -124,7 +124,7 @@ final class WatchLoop implements Executor {
         awaitingProgress.add(session);
     }
 
-    /// Ends the streams of idle watches that have lost their permission. The others are checked before each response.
+    /// Ends idle watches that have lost their permission. The others are checked before each response.
     @SuppressWarnings("ReferenceEquality") // both are immutable, and comparing their contents would be slow
     private void checkAccess() {
         AuthState auth = context.log().state().auth();

@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -142,19 +143,23 @@ final class WatchSession {
         }
     }
 
-    /// Ends the stream if a watch has lost its permission.
+    /// Ends the watches that have lost their permission, or the stream if all have.
     void checkAccess() {
-        List.copyOf(watches.values()).forEach(this::checkAccess);
+        if (endDenied()) {
+            answerProgress();
+        }
     }
 
-    /// Ends the stream if the watch has lost its permission. Call it between reading events and sending them, so that
-    /// the permissions are at least as new as the events.
+    /// Ends the watch if it has lost its permission. Call it between reading events and sending them, so that the
+    /// permissions are at least as new as the events.
     ///
     /// @return whether it continues
     boolean checkAccess(V3Watch watch) {
-        V3Error denied = context.checkRead(watch.identity, watch.interest.range());
+        V3Error denied = denial(watch);
         if (denied != null) {
-            demandNewStream(denied);
+            checkAccess();
+            // The permission may have returned meanwhile.
+            end(watch, response(watch.id).setCancelReason(reason(denied)));
         }
         return denied == null;
     }
@@ -169,7 +174,7 @@ final class WatchSession {
         if (progressWanted == 0 || closed || !backlog.isEmpty()) {
             return;
         }
-        checkAccess();
+        var _ = endDenied();
         long revision = loop.live().revision();
         long newest = context.log().state().revision();
         boolean reached = revision >= progressWanted;
@@ -285,10 +290,28 @@ final class WatchSession {
         return usage.member.enter(WatchUsage.weight(range)) ? null : usage.member.refusal();
     }
 
-    /// Clients resume their watches on a new stream, with a new token. Patroni would not notice a cancelled watch.
-    private void demandNewStream(V3Error cause) {
-        fail(new V3Error(
-                V3Error.Code.UNAVAILABLE, "open a new watch stream with current credentials: " + cause.text()));
+    private @Nullable V3Error denial(V3Watch watch) {
+        return context.checkRead(watch.identity, watch.interest.range());
+    }
+
+    private boolean endDenied() {
+        Map<V3Watch, V3Error> denied = new LinkedHashMap<>();
+        for (V3Watch watch : watches.values()) {
+            Optional.ofNullable(denial(watch)).ifPresent(cause -> denied.put(watch, cause));
+        }
+        if (denied.isEmpty()) {
+            return false;
+        }
+        // The others are checked again, because all may have lost their permission during that loop.
+        if (watches.values().stream().anyMatch(watch -> !denied.containsKey(watch) && denial(watch) == null)) {
+            // Python's client would lose its other watches with the stream.
+            denied.forEach((watch, cause) -> end(watch, response(watch.id).setCancelReason(reason(cause))));
+        } else {
+            // Clients resume on a new stream, with a new token. Patroni would not notice a cancelled watch.
+            String cause = denied.values().iterator().next().text();
+            fail(new V3Error(V3Error.Code.UNAVAILABLE, "open a new watch stream with current credentials: " + cause));
+        }
+        return true;
     }
 
     private long freeId() {
