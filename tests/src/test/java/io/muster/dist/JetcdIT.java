@@ -18,10 +18,12 @@ import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
+import io.etcd.jetcd.watch.WatchResponse;
 import io.muster.bench.Image;
 import io.muster.bench.StaticCluster;
 import io.muster.testing.Eventually;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -192,6 +195,65 @@ class JetcdIT {
                         "auth to be off", () -> values(member, "app/", 0).size() == 1);
             }
         }
+    }
+
+    @Test
+    void watchContinuesAfterANewOneWithAnExpiredToken(@TempDir Path directory) throws Exception {
+        Path key = Files.writeString(directory.resolve("key"), "shared");
+        List<String> server = List.of(
+                Image.current().program("etcd").toString(),
+                "--bcrypt-cost=4",
+                "--auth-token=jwt,sign-method=HS256,ttl=3s,priv-key=" + key);
+        try (StaticCluster single = StaticCluster.start(server, directory, 1);
+                Client guest = Client.builder().endpoints(single.clientUrl(0)).build();
+                Client idle = rootOf(single)) {
+            await(guest.getAuthClient().userAdd(bytes("root"), bytes("secret")));
+            await(guest.getAuthClient().userGrantRole(bytes("root"), bytes("root")));
+            await(guest.getAuthClient().authEnable());
+            Watched first = new Watched(idle);
+            List<Throwable> earlier = List.copyOf(first.errors);
+
+            Watched refused = Eventually.await(
+                    "an expired token", Duration.ofMinutes(1), () -> new Watched(idle), Watched::hadInvalidToken);
+            try (Client writer = rootOf(single)) {
+                await(writer.getKVClient().put(bytes("k"), bytes("1")));
+            }
+
+            assertEquals("1", await(first.value));
+            assertEquals(earlier, first.errors);
+            assertEquals("1", await(refused.value));
+        }
+    }
+
+    /// A watch of the key `k` that the member has created. jetcd repeats a refused one with a new token.
+    private static final class Watched {
+        final List<Throwable> errors = new CopyOnWriteArrayList<>();
+        final CompletableFuture<String> value = new CompletableFuture<>();
+
+        Watched(Client client) throws Exception {
+            CompletableFuture<Boolean> created = new CompletableFuture<>();
+            var options = WatchOption.builder().withCreateNotify(true).build();
+            Consumer<WatchResponse> received = response -> {
+                created.complete(true);
+                response.getEvents()
+                        .forEach(
+                                event -> value.complete(text(event.getKeyValue().getValue())));
+            };
+            var _ = client.getWatchClient().watch(bytes("k"), options, received, (Throwable e) -> errors.add(e));
+            await(created);
+        }
+
+        boolean hadInvalidToken() {
+            return errors.toString().contains("invalid auth token");
+        }
+    }
+
+    private static Client rootOf(StaticCluster single) {
+        return Client.builder()
+                .endpoints(single.clientUrl(0))
+                .user(bytes("root"))
+                .password(bytes("secret"))
+                .build();
     }
 
     private static List<String> values(Client client, String prefix, long revision) throws Exception {
