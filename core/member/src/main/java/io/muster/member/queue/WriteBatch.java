@@ -62,6 +62,10 @@ public final class WriteBatch {
         return sentNanos;
     }
 
+    long bytes() {
+        return writes.stream().mapToLong(Write::bytes).sum();
+    }
+
     List<Write> writes() {
         return writes;
     }

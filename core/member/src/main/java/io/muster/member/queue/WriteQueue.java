@@ -1,5 +1,6 @@
 package io.muster.member.queue;
 
+import io.muster.common.os.HeapShare;
 import io.muster.consensus.PipelineDepth;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
@@ -11,6 +12,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +35,10 @@ public final class WriteQueue {
     /// small entries with an fsync each, which takes CPU time from a store that is already behind.
     private static final int UNAPPLIED_V3_BATCHES = 3;
 
+    /// The leader's log takes only one larger batch at a time, and refuses those of other members meanwhile.
+    static final long EXCLUSIVE_BYTES = HeapShare.UNAPPLIED_ENTRIES.bytes() / 2;
+
+    private static final int EXCLUSIVE_TRIES_PER_TIMEOUT = 8;
     private static final int SMALL_ENTRY_BYTES = 16 << 10;
     private static final int COMMAND_OVERHEAD = 32;
 
@@ -53,6 +59,8 @@ public final class WriteQueue {
     private final ReentrantLock lock = new ReentrantLock();
     private final WriteLanes lanes;
     private final Deque<WriteBatch> toRepeat = new ArrayDeque<>();
+    // Refused exclusive batches, and when each is sent again. They delay no others.
+    private final Map<WriteBatch, Long> awaitingTurn = new LinkedHashMap<>();
     private final Map<Long, WriteBatch> sent = new HashMap<>();
     private final PipelineDepth depth = new PipelineDepth();
     private final long firstNumber;
@@ -154,6 +162,9 @@ public final class WriteQueue {
     /// Call for each applied entry, whichever member proposed it: all members' small writes wait behind this one's
     /// large writes.
     public void entryApplied(int bytes) {
+        if (bytes > EXCLUSIVE_BYTES) {
+            turnPassed();
+        }
         if (bytes >= SMALL_ENTRY_BYTES) {
             return;
         }
@@ -165,12 +176,29 @@ public final class WriteQueue {
         }
     }
 
+    // The wait for a turn does not count against the timeout. A batch that was sent long ago is lost instead.
+    private void turnPassed() {
+        long now = scheduler.nanoTime();
+        lock.lock();
+        try {
+            batches()
+                    .filter(batch -> batch.bytes() > EXCLUSIVE_BYTES && now - batch.sentNanos() < patienceNanos)
+                    .forEach(batch -> batch.restartTimeout(now));
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// The log certainly does not contain the batch. It is sent again after a pause.
     public void refused(long number) {
         lock.lock();
         try {
             WriteBatch batch = sent.remove(number);
-            if (batch != null) {
+            if (batch != null && batch.bytes() > EXCLUSIVE_BYTES) {
+                // A copy at each tick would fill the link and the leader's heap.
+                freeSlot(batch);
+                awaitingTurn.put(batch, scheduler.nanoTime() + patienceNanos / EXCLUSIVE_TRIES_PER_TIMEOUT);
+            } else if (batch != null) {
                 freeSlot(batch);
                 toRepeat.add(batch);
                 paused = true;
@@ -227,6 +255,8 @@ public final class WriteQueue {
         try {
             lanes.restoreWindow(now);
             late = lanes.removeTimedOut(now);
+            awaitingTurn.entrySet().removeIf(due -> now - due.getValue() >= 0 && toRepeat.add(due.getKey()));
+            moveTimedOut(awaitingTurn.keySet(), now, late);
             moveTimedOut(toRepeat, now, late);
             moveTimedOut(sent.values(), now, late);
             failed += late.size();
@@ -279,6 +309,7 @@ public final class WriteQueue {
             batches().forEach(batch -> left.addAll(batch.writes()));
             sent.clear();
             toRepeat.clear();
+            awaitingTurn.clear();
         } finally {
             lock.unlock();
         }
@@ -286,7 +317,7 @@ public final class WriteQueue {
     }
 
     private Stream<WriteBatch> batches() {
-        return Stream.concat(toRepeat.stream(), sent.values().stream());
+        return Stream.of(toRepeat, awaitingTurn.keySet(), sent.values()).flatMap(Collection::stream);
     }
 
     private void moveTimedOut(Collection<WriteBatch> from, long now, List<Write> to) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.host.loop.EventLoop;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
@@ -23,6 +24,35 @@ class WriteQueueTest {
 
     private final Courier courier = new Courier();
     private final WriteQueue queue = queue(Duration.ofHours(1), Duration.ofHours(1));
+
+    private static final class ManualTime implements Scheduler {
+        private long now;
+
+        @Override
+        public long nanoTime() {
+            return now;
+        }
+
+        @Override
+        public long random() {
+            return 0;
+        }
+
+        @Override
+        public EventLoop newLoop(String name, Consumer<Throwable> onFault) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void after(long delayNanos, Runnable task) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean await(CompletableFuture<?> result, Duration limit) {
+            throw new UnsupportedOperationException();
+        }
+    }
 
     /// Notes what is sent.
     private static final class Courier implements WriteQueue.Courier {
@@ -110,6 +140,37 @@ class WriteQueueTest {
         assertEquals(courier.sent.get(0).number(), courier.sent.get(1).number());
         answer(1);
         assertEquals(DONE, outcome.join());
+    }
+
+    @Test
+    void exclusiveBatchWaitsForItsTurnWhileThoseOfOtherMembersCommit() {
+        ManualTime time = new ManualTime();
+        WriteQueue timed = new WriteQueue(courier, 80, 10, time);
+        int bytes = Math.toIntExact(WriteQueue.EXCLUSIVE_BYTES + 1);
+        CompletableFuture<CommandOutcome> large = timed.submit(new Command.V3(new byte[bytes]));
+        long number = courier.sent.getFirst().number();
+        timed.refused(number);
+        var _ = timed.submit(set("small"));
+        timed.tick();
+        assertEquals(List.of(set("small")), courier.sent.getLast().commands());
+        assertEquals(2, courier.sent.size());
+
+        for (int turn = 1; turn <= 5; turn++) {
+            time.now += 50;
+            timed.entryApplied(bytes);
+            timed.tick();
+            assertEquals(2 + turn, courier.sent.size());
+            timed.refused(number);
+        }
+        assertFalse(large.isDone());
+
+        // The last copy is lost.
+        for (int turn = 1; turn <= 5; turn++) {
+            time.now += 50;
+            timed.entryApplied(bytes);
+            timed.tick();
+        }
+        assertEquals(RaftFailures.TIMED_OUT, large.getNow(DONE));
     }
 
     @Test
