@@ -41,6 +41,7 @@ public final class LargeResponse {
     /// Sends the body and ends the exchange. It waits for its turn in the budget for responses.
     static void send(
             Event event, Dialect dialect, PortUsage usage, HeldValues values, Response response, Callback callback) {
+        usage.transfers.add(response.getRequest());
         Thread.startVirtualThread(() -> {
             Reservation memory = usage.responseBytes.reserve();
             EndPoint client = response.getRequest()

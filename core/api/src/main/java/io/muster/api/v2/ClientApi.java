@@ -206,7 +206,9 @@ public final class ClientApi implements AutoCloseable {
             }
         }
         clientMonitor.close();
+        CompletableFuture<Void> transfers = usage.transfers.ended();
         v3.close();
+        transfers.join();
         javalin.stop();
         keys.close();
         passwords.close();

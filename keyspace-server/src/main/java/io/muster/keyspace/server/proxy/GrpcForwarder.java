@@ -45,6 +45,8 @@ final class GrpcForwarder implements Http2Service, AutoCloseable {
 
     // At a stop: the time for writes to commit, and then again for clients to take their last response.
     private static final Duration GRACE = Duration.ofSeconds(1);
+    // With GRACE, the time that a member gives to large responses.
+    private static final Duration TRANSFER_GRACE = Duration.ofSeconds(6);
 
     private final Forwarder forwarder;
     private final MemberDialer dialer;
@@ -56,6 +58,8 @@ final class GrpcForwarder implements Http2Service, AutoCloseable {
     private final Map<Connection, ClientRelay> relays = new ConcurrentHashMap<>();
     private final Set<CompletionStage<Void>> open = ConcurrentHashMap.newKeySet();
     private final Set<Stream.Answers<BytesValue>> streams = ConcurrentHashMap.newKeySet();
+    // Unary calls that wait for their response, except for transfers.
+    private final Set<CompletionStage<GrpcReply<Outgoing>>> waiting = ConcurrentHashMap.newKeySet();
     private volatile boolean stopping;
 
     GrpcForwarder(
@@ -94,16 +98,18 @@ final class GrpcForwarder implements Http2Service, AutoCloseable {
         return connection;
     }
 
-    /// Ends streams at once and the other calls after a moment, so that their clients reconnect. The clients'
-    /// connections must still be open.
+    /// Ends endless streams at once and waiting calls after a moment, so that their clients reconnect. Transfers get
+    /// as long as on a member. The clients' connections must still be open.
     @Override
     public void close() {
         stopping = true;
         server.drain();
         streams.forEach(answers -> answers.finish(STOPPED));
-        awaitEnds();
+        awaitEnds(GRACE);
+        waiting.forEach(reply -> reply.toCompletableFuture().complete(new GrpcReply.Refused<>(STOPPED)));
+        awaitEnds(TRANSFER_GRACE);
         dialer.close();
-        awaitEnds();
+        awaitEnds(GRACE);
         server.close();
     }
 
@@ -148,12 +154,19 @@ final class GrpcForwarder implements Http2Service, AutoCloseable {
     }
 
     private CompletionStage<GrpcReply<Outgoing>> unary(String method, ByteString request, GrpcCaller caller) {
-        return call(method, caller).unary(request);
+        CompletionStage<GrpcReply<Outgoing>> reply = call(method, caller).unary(request);
+        if (!PortCalls.isTransfer(method)) {
+            waiting.add(reply);
+            var _ = reply.thenRun(() -> waiting.remove(reply));
+        }
+        return reply;
     }
 
     private Stream<BytesValue> stream(String method, Stream.Answers<BytesValue> answers, GrpcCaller caller) {
-        streams.add(answers);
-        caller.ended().thenRun(() -> streams.remove(answers));
+        if (!PortCalls.isTransfer(method)) {
+            streams.add(answers);
+            caller.ended().thenRun(() -> streams.remove(answers));
+        }
         return call(method, caller).stream(answers);
     }
 
@@ -167,10 +180,10 @@ final class GrpcForwarder implements Http2Service, AutoCloseable {
         return new ForwardedCall(forwarder, relay, method, caller);
     }
 
-    private void awaitEnds() {
+    private void awaitEnds(Duration timeout) {
         CompletableFuture.allOf(
                         open.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(null, GRACE.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 }

@@ -14,6 +14,12 @@ final class LongPoll {
         return method.equals("GET") && query != null && isOn("wait", query) && !isOn("stream", query);
     }
 
+    /// Whether a request waits for one event or for a stream of them.
+    static boolean waits(RequestTarget target) {
+        String query = target.query();
+        return query != null && isOn("wait", query);
+    }
+
     private static boolean isOn(String name, String query) {
         return Arrays.stream(query.split("&", -1))
                 .filter(field -> field.startsWith(name + "="))

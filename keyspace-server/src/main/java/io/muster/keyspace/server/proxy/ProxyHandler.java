@@ -5,12 +5,16 @@ import io.muster.api.console.V3ConsoleRoutes;
 import io.muster.api.keys.ClientSettings;
 import io.muster.api.v2.ProbeRoutes;
 import io.muster.api.v3.gateway.GatewayPaths;
+import io.muster.api.v3.port.PortCalls;
+import io.muster.grpc.V3MethodTable;
 import io.muster.http.server.EntryHandler;
 import io.muster.http.server.Exchange;
+import io.muster.http.server.OpenTransfers;
 import io.muster.http.server.PortUsage;
 import io.muster.http.server.Redirect;
 import io.muster.http.server.Rejection;
 import io.muster.http.server.RequestPath;
+import io.muster.http.server.RequestTarget;
 import io.muster.http.server.Routes;
 import io.muster.http.server.WebSocket;
 import io.muster.http.tls.Uncertified;
@@ -36,6 +40,7 @@ final class ProxyHandler extends EntryHandler {
     private final CallRules rules;
     private final ClientSettings clients;
     private final boolean gateway;
+    private final OpenTransfers transfers;
 
     ProxyHandler(
             Routes routes,
@@ -51,6 +56,7 @@ final class ProxyHandler extends EntryHandler {
         this.forwarder = forwarder;
         this.webSockets = webSockets;
         this.rules = rules;
+        this.transfers = usage.transfers;
     }
 
     /// Responds to a request that cannot be forwarded, in etcd's words.
@@ -116,10 +122,21 @@ final class ProxyHandler extends EntryHandler {
             refuse(ForwardAttempt.LOOP_STATUS, Forwarder.LOOP, response, callback);
         } else {
             webSocketMethod(exchange.path(), request)
-                    .ifPresentOrElse(
-                            method -> webSockets.forward(exchange, method),
-                            () -> forwarder.forward(exchange.body(), request, response, callback));
+                    .ifPresentOrElse(method -> webSockets.forward(exchange, method), () -> {
+                        if (endsByItself(exchange.path(), request)) {
+                            transfers.add(request);
+                        }
+                        forwarder.forward(exchange.body(), request, response, callback);
+                    });
         }
+    }
+
+    private static boolean endsByItself(String path, Request request) {
+        String method = GatewayPaths.contains(path) ? GatewayPaths.method(path) : null;
+        if (method == null) {
+            return path.startsWith("/v2/keys") && !LongPoll.waits(RequestTarget.of(request));
+        }
+        return PortCalls.isTransfer(method) || (V3MethodTable.isUnary(method) && !PortCalls.waitsForOthers(method));
     }
 
     // Any other request loses its Upgrade header on the way.

@@ -16,6 +16,7 @@ import io.muster.common.bytes.MetricsText;
 import io.muster.host.process.ProcessMeters;
 import io.muster.http.server.Gatekeeper;
 import io.muster.http.server.HttpServerSetup;
+import io.muster.http.server.OpenTransfers;
 import io.muster.http.server.PortUsage;
 import io.muster.http.server.Routes;
 import io.muster.http.tls.ClientTls;
@@ -26,6 +27,7 @@ import io.muster.keyspace.wire.Exposure;
 import io.muster.member.v3.V3Settings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /// The client port of a proxy, on any number of addresses.
@@ -36,6 +38,7 @@ public final class ProxyPort implements AutoCloseable {
     private final Forwarder forwarder;
     private final MemberDialer dialer;
     private final GrpcForwarder grpc;
+    private final OpenTransfers transfers;
     private final Javalin javalin;
     private final ConditionList conditions;
     private final ProxyProbes probes;
@@ -56,6 +59,7 @@ public final class ProxyPort implements AutoCloseable {
         this.conditions = conditions;
         this.forwarder = new Forwarder(endpoints, settings, tls, meters);
         PortUsage usage = PortUsage.ofProxyPort(clients.limits(), meters);
+        this.transfers = usage.transfers;
         Routes routes = new Routes("proxy", Gatekeeper.withoutUsers(Audience.ANYONE, Audience.UPSTREAM_USERS));
         this.probes = probes;
         GrpcListener limits = new GrpcListener(v3, usage, meters);
@@ -110,7 +114,9 @@ public final class ProxyPort implements AutoCloseable {
     /// Stops accepting clients, ends open requests and releases the ports.
     @Override
     public void close() {
+        CompletableFuture<Void> responses = transfers.ended();
         grpc.close();
+        responses.join();
         javalin.stop();
         probes.close();
         forwarder.close();

@@ -67,6 +67,8 @@ public final class PortUsage {
     /// What the budgets in bytes draw on.
     public final MemoryPool memory;
 
+    public final OpenTransfers transfers = new OpenTransfers();
+
     private final ClientLimits limits;
     private final int surplusMax;
     private final AtomicInteger surplus = new AtomicInteger();

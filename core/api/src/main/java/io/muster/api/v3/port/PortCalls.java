@@ -39,7 +39,6 @@ public final class PortCalls {
     private static final Duration GRACE = Duration.ofSeconds(1);
     // With GRACE, etcd's default request timeout, for which it lets calls finish.
     private static final Duration TRANSFER_GRACE = Duration.ofSeconds(6);
-    // Their responses may be large, and they end by themselves.
     private static final Set<String> TRANSFERS =
             Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/RangeStream", "etcdserverpb.Maintenance/Snapshot");
 
@@ -85,6 +84,11 @@ public final class PortCalls {
     /// Whether a unary method waits for other clients.
     public static boolean waitsForOthers(String name) {
         return name.equals("v3lockpb.Lock/Lock") || name.equals("v3electionpb.Election/Campaign");
+    }
+
+    /// Whether a method's response may be large, and ends by itself.
+    public static boolean isTransfer(String name) {
+        return TRANSFERS.contains(name);
     }
 
     public @Nullable V3Method<?, ?> method(String name) {
@@ -193,7 +197,7 @@ public final class PortCalls {
         /// False if the port is stopping; the call has failed then.
         final boolean begin(V3Method<?, ?> method) {
             tally.begin(method);
-            transfers = TRANSFERS.contains(method.name());
+            transfers = isTransfer(method.name());
             long begun = counters.started(client.apiVersion());
             open.add(this);
             var _ = client.ended().thenRun(() -> {
