@@ -203,7 +203,7 @@ class JetcdIT {
         List<String> server = List.of(
                 Image.current().program("etcd").toString(),
                 "--bcrypt-cost=4",
-                "--auth-token=jwt,sign-method=HS256,ttl=3s,priv-key=" + key);
+                "--auth-token=jwt,sign-method=HS256,ttl=5s,priv-key=" + key);
         try (StaticCluster single = StaticCluster.start(server, directory, 1);
                 Client guest = Client.builder().endpoints(single.clientUrl(0)).build();
                 Client idle = rootOf(single)) {

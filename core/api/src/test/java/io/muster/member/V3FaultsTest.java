@@ -19,6 +19,7 @@ import com.google.protobuf.ByteString;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.keyspace.Event;
+import io.muster.member.queue.WriteQueue;
 import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccStore;
@@ -137,6 +138,22 @@ class V3FaultsTest {
             eventually("writes", () -> await(member.v3().propose(put("b", "2"))) instanceof Result.Ok);
             assertEquals("1", get(member, "waits"));
             assertEquals(term, member.status().term());
+        }
+    }
+
+    @Test
+    void veryLargeWriteWaitsUntilMemoryIsFree() {
+        try (TestCluster cluster = start(1)) {
+            Member member = cluster.member(1);
+            fill(member, "k", 1);
+            var write = put("a", "x".repeat(Math.toIntExact(WriteQueue.EXCLUSIVE_BYTES)));
+            cluster.heap(1).keep(85);
+            eventually("the shortage", () -> member.disk().refusal() != null);
+            var large = member.v3().propose(write);
+            assertFalse(large.isDone());
+            cluster.heap(1).keep(70);
+            ok(member.v3().propose(delete("k0")));
+            ok(large);
         }
     }
 

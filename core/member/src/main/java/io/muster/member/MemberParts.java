@@ -139,7 +139,7 @@ final class MemberParts {
                 this::afterLookAtSpace);
         this.heap = new MemoryWatch(
                 new Heap.Announced(machine.heap(), engine.pauses()::run),
-                () -> store.index() + state.v3Mark().index(),
+                () -> store.index() + state.v3Mark().index() + keyspace.failedWrites(),
                 scheduler,
                 this::afterLookAtHeap);
         this.memory = new MemoryQuorum(

@@ -36,7 +36,7 @@ public final class WriteQueue {
     private static final int UNAPPLIED_V3_BATCHES = 3;
 
     /// The leader's log takes only one larger batch at a time, and refuses those of other members meanwhile.
-    static final long EXCLUSIVE_BYTES = HeapShare.UNAPPLIED_ENTRIES.bytes() / 2;
+    public static final long EXCLUSIVE_BYTES = HeapShare.UNAPPLIED_ENTRIES.bytes() / 2;
 
     private static final int EXCLUSIVE_TRIES_PER_TIMEOUT = 8;
     private static final int SMALL_ENTRY_BYTES = 16 << 10;

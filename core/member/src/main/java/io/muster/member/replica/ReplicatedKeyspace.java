@@ -39,7 +39,11 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedKeyspace implements Keyspace {
     private static final long OVERSIZED_BATCH_BYTES = HeapShare.UNAPPLIED_ENTRIES.bytes();
 
+    private static final int MEMORY_TRIES = 20;
+
     private final long self;
+    private final Scheduler scheduler;
+    private final long memoryPauseNanos;
     private final Store store;
     private final LogClock clock;
     private final Outbox outbox;
@@ -67,6 +71,8 @@ public final class ReplicatedKeyspace implements Keyspace {
             long electionNanos,
             Scheduler scheduler) {
         this.self = self;
+        this.scheduler = scheduler;
+        this.memoryPauseNanos = 2 * patienceNanos / MEMORY_TRIES;
         this.store = store;
         this.clock = clock;
         this.outbox = outbox;
@@ -116,9 +122,19 @@ public final class ReplicatedKeyspace implements Keyspace {
     /// Proposes a v3 command at cluster version 3. One that adds no data is also accepted while memory or disk space is
     /// short, because the store gets smaller only by deletes and compaction.
     public CompletableFuture<CommandOutcome> propose(Command.V3 command, boolean adds) {
+        return propose(command, adds, command.encoded().length > WriteQueue.EXCLUSIVE_BYTES ? MEMORY_TRIES : 0);
+    }
+
+    // The copies of other very large writes fill the heap only for a moment.
+    private CompletableFuture<CommandOutcome> propose(Command.V3 command, boolean adds, int retries) {
         Failure refusal = adds ? refusal() : outage();
         if (adds && refusal == null && memory != null) {
             refusal = memory.refusal();
+            if (refusal != null && retries > 0) {
+                CompletableFuture<Void> pause = new CompletableFuture<>();
+                scheduler.after(memoryPauseNanos, () -> pause.complete(null));
+                return pause.thenCompose(_ -> propose(command, true, retries - 1));
+            }
         }
         return refusal == null ? writes.submit(command) : CompletableFuture.completedFuture(refusal);
     }
