@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.muster.keyspace.store.Store;
+import io.muster.keyspace.store.StoreImage;
 import io.muster.member.replica.StoredState;
 import io.muster.offline.etcd.EtcdOrigin;
 import io.muster.offline.etcd.Takeover;
@@ -224,6 +226,32 @@ class MigratedLayoutTest {
         assertThrows(Crash.class, () -> EtcdRollback.perform(data, crashAt(3)));
         assertTrue(EtcdRollback.perform(data));
         assertEquals(ofEtcd, files());
+    }
+
+    @Test
+    void aMemberIsRebuiltOnlyForTheLogOfItsMigration() throws IOException {
+        migrate(Layout.WAL_DIR);
+        start();
+        Path log = root.resolve("wal");
+        MemberIdentity identity = DataDir.inspect(data).orElseThrow();
+        Map<String, Integer> before = files();
+        before.keySet().removeIf(name -> name.startsWith("data/member/"));
+
+        Directories.delete(data.resolve("member"));
+        start();
+        assertEquals(identity, DataDir.inspect(data).orElseThrow());
+        assertIsLive();
+        assertTrue(files().entrySet().containsAll(before.entrySet()));
+        assertFalse(Files.exists(data.resolve("before-migration/import.tmp")));
+
+        // The log of a restore with the same IDs.
+        StoreImage image = new Store(1).image();
+        Directories.delete(data.resolve("member"));
+        Directories.delete(log);
+        var meta = new SnapshotMeta(1, 1, new SnapshotMeta.Group(0, identity.founders(), identity.founders()));
+        StoredState.write(root.resolve("restored"), log, identity, meta, image, new LogRecord.Vote(1, 0), List.of());
+        start();
+        assertFalse(DataDir.isOurs(data));
     }
 
     @Test

@@ -68,11 +68,17 @@ record EtcdDirectory(List<Path> logs, List<Path> snapshots, Path snap) {
 
     /// etcd's files in a migrated directory, wherever they are now.
     static EtcdDirectory left(Path dataDir, @Nullable Path walDir) throws IOException {
-        List<Path> kept = EtcdFiles.kept(dataDir);
         if (!DataDir.isOurs(dataDir)
-                || (kept.isEmpty() && TakenOverDir.origin(dataDir).isPresent())) {
+                || (EtcdFiles.kept(dataDir).isEmpty()
+                        && TakenOverDir.origin(dataDir).isPresent())) {
             return list(dataDir, walDir);
         }
+        return kept(dataDir);
+    }
+
+    /// The files that a migration has set aside.
+    static EtcdDirectory kept(Path dataDir) throws IOException {
+        List<Path> kept = EtcdFiles.kept(dataDir);
         Path snap = kept.stream()
                 .filter(file -> file.endsWith("db"))
                 .findFirst()

@@ -10,8 +10,10 @@ import io.muster.member.replica.StoredState;
 import io.muster.member.replica.WrittenState;
 import io.muster.storage.DataDir;
 import io.muster.storage.DataSettings;
+import io.muster.storage.EtcdFiles;
 import io.muster.storage.LogRecord;
 import io.muster.storage.MemberIdentity;
+import io.muster.storage.OrphanedLog;
 import io.muster.storage.OutOfSpace;
 import io.muster.storage.SnapshotMeta;
 import io.muster.storage.TakenOverDir;
@@ -124,6 +126,10 @@ public final class Takeover {
                 return Optional.empty();
             }
             if (found.isEmpty()) {
+                Optional<OrphanedLog> log = OrphanedLog.find(dataDir, data.walDir());
+                if (log.isPresent()) {
+                    importAgain(dataDir, log.get(), name, forceNewCluster, withV3);
+                }
                 // a backup has the origin of the directory that it was made from
                 EtcdOrigin.saved(dataDir).ifPresent(guard);
                 return Optional.empty();
@@ -135,6 +141,27 @@ public final class Takeover {
             guard.accept(takeover.origin);
             return Optional.of(takeover.write(data, name, forceNewCluster));
         });
+    }
+
+    // Members that were migrated at different times agree, so a second import gives the state of the first.
+    private static void importAgain(Path dataDir, OrphanedLog log, String name, boolean forceNewCluster, boolean withV3)
+            throws IOException {
+        EtcdDirectory kept = EtcdDirectory.kept(dataDir);
+        if (kept.logs().isEmpty()) {
+            // etcd 0.4 has another kind of log.
+            return;
+        }
+        Takeover again = new Takeover(dataDir, kept, EtcdState.read(kept, Instant.now(), false), withV3, LOG::info);
+        MemberIdentity identity = again.identity(name, forceNewCluster);
+        String source = again.origin.toText();
+        if (log.beginsWith(identity, again.vote(), again.meta(identity))
+                && EtcdFiles.source(dataDir).equals(Optional.of(source))) {
+            LOG.warn(
+                    "{} has no member, but --wal-dir has the log of the migrated one; importing etcd's files again to"
+                            + " continue it. To reset the member, empty --wal-dir too",
+                    dataDir);
+            log.rebuildMember(source, (to, walDir) -> again.writeMember(to, walDir, identity));
+        }
     }
 
     /// The member that a takeover would create, and a description of that step.
@@ -275,23 +302,13 @@ public final class Takeover {
     private WrittenState write(DataSettings data, String name, boolean forceNewCluster) throws IOException {
         EtcdLog log = state.log();
         MemberIdentity identity = identity(name, forceNewCluster);
-        SnapshotMeta.Group group =
-                state.image().members().member(log.memberId()).isPresent()
-                        ? state.replay().group().asOf(log.committed())
-                        : new SnapshotMeta.Group(0, identity.founders(), identity.founders());
         // The leader would send those entries again.
         if (v3 != null && survey.index() > log.committed() && identity.members().size() > 1 && !forceNewCluster) {
             throw refused("its v3 store has entry " + survey.index() + ", but its log ends with entry "
                     + log.committed() + "; let this member catch up with etcd and stop it again, or replace it");
         }
-        SnapshotMeta meta = state.meta(group);
-        LogRecord.Vote vote = new LogRecord.Vote(log.term(), log.votedFor());
         TakenOverDir.create(dataDir, data.walDir(), LogMark.of(state.end()), origin.toText(), (to, walDir) -> {
-            if (v3 == null) {
-                StoredState.write(to, walDir, identity, meta, image, vote, rest);
-            } else {
-                StoredState.write(to, walDir, identity, meta, image, vote, rest, store -> importV3(v3, store));
-            }
+            writeMember(to, walDir, identity);
             if (EtcdDirectory.find(dataDir, data.walDir(), false).orElseThrow().isInUse()) {
                 throw inUse(dataDir);
             }
@@ -303,7 +320,27 @@ public final class Takeover {
                 hasNoV2Store() ? image.index() : state.image().index(),
                 v3Text());
         v3LoginWarning().ifPresent(LOG::warn);
-        return new WrittenState(meta, image);
+        return new WrittenState(meta(identity), image);
+    }
+
+    private void writeMember(Path to, @Nullable Path walDir, MemberIdentity identity) throws IOException {
+        if (v3 == null) {
+            StoredState.write(to, walDir, identity, meta(identity), image, vote(), rest);
+        } else {
+            StoredState.write(to, walDir, identity, meta(identity), image, vote(), rest, store -> importV3(v3, store));
+        }
+    }
+
+    private SnapshotMeta meta(MemberIdentity identity) throws IOException {
+        EtcdLog log = state.log();
+        return state.meta(
+                state.image().members().member(log.memberId()).isPresent()
+                        ? state.replay().group().asOf(log.committed())
+                        : new SnapshotMeta.Group(0, identity.founders(), identity.founders()));
+    }
+
+    private LogRecord.Vote vote() {
+        return new LogRecord.Vote(state.log().term(), state.log().votedFor());
     }
 
     private Optional<String> v3LoginWarning() {
