@@ -35,8 +35,8 @@ public final class WriteQueue {
     /// small entries with an fsync each, which takes CPU time from a store that is already behind.
     private static final int UNAPPLIED_V3_BATCHES = 3;
 
-    /// The leader's log takes only one larger batch at a time, and refuses those of other members meanwhile.
-    public static final long EXCLUSIVE_BYTES = HeapShare.UNAPPLIED_ENTRIES.bytes() / 2;
+    /// A leader with a small heap takes only one larger batch at a time, and refuses the others meanwhile.
+    public static final long EXCLUSIVE_BYTES = Math.min(HeapShare.UNAPPLIED_ENTRIES.bytes() / 2, 8 << 20);
 
     private static final int EXCLUSIVE_TRIES_PER_TIMEOUT = 8;
     private static final int SMALL_ENTRY_BYTES = 16 << 10;
