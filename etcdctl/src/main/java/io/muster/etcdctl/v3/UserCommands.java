@@ -171,7 +171,9 @@ final class UserCommands {
         run.client().call(AuthDisableRequest.getDefaultInstance(), AuthDisableResponse.class);
         run.printer().line("Authentication Disabled");
         if (V2Access.has(run, Fact.V2_AUTH)) {
-            run.printer().warn("This changed v3. v2 authentication is unchanged; use ETCDCTL_API=2 for it.");
+            run.printer()
+                    .warn("This changed v3. v2 authentication is unchanged, so v3 now admits only v2's root user."
+                            + " To open both, also run: ETCDCTL_API=2 etcdctl -u root auth disable");
         }
         return ExitCode.OK;
     }
