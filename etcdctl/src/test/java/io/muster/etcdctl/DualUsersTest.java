@@ -133,6 +133,16 @@ class DualUsersTest {
     }
 
     @Test
+    void removingASharedUserEndsItsAccessToBothApis() throws Exception {
+        ok("user add root:pw", "user add a:secret", "user add b:secret", "role add app", "auth enable");
+        ok(V2 + "set /guest 1", "--user root:pw user grant-role a root", V2 + "-u root:pw user grant b --roles app");
+
+        ok(V2 + "-u root:pw user remove a", "--user root:pw user delete b");
+        assertEquals("root\n", v3("--user root:pw user list").out());
+        assertEquals("root\n", run(V2 + "-u root:pw user list", "").out());
+    }
+
+    @Test
     void passwdWarnsOfANamesakeBesideASharedUser() throws Exception {
         ok("user add root:pw", "auth enable", V2 + "set /guest 1");
         ok("--user root:pw user add joe:three", V2 + "-u root:pw user add joe:two");

@@ -4,6 +4,7 @@ import io.muster.grpc.log.AuthCommandOrBuilder;
 import io.muster.keyspace.AccessOutcome;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.access.Role;
+import io.muster.keyspace.access.User;
 import io.muster.member.MemberView;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -39,12 +40,10 @@ public record CopiesInV2(MemberView member, boolean dual, boolean v2Requested) {
         return chain;
     }
 
-    // Keeps the copies that stay in step. A user with roles in v2 is no longer just a copy.
+    // Keeps the copies that stay in step. v2's authentication needs its root user.
     private static List<AccessChange> update(AuthCommandOrBuilder command, UserCopies before) {
         String user = command.getUserDelete().getName();
-        if (command.hasUserDelete()
-                && before.isShared(user)
-                && before.v2().user(user).orElseThrow().roleNames().isEmpty()) {
+        if (command.hasUserDelete() && before.isShared(user) && !user.equals(User.ROOT)) {
             return List.of(new AccessChange.DeleteUser(user));
         }
         String role = command.getRoleDelete().getRole();

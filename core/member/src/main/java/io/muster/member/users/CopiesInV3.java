@@ -87,7 +87,7 @@ public record CopiesInV3(MemberView member, boolean dual) {
         };
     }
 
-    // A user of both APIs keeps one password, and changing it shows no preference for either.
+    // A user of both APIs keeps one password, and changing it shows no preference for either. It ends in both.
     private List<AuthCommand.Builder> ofOwnChange(AccessChange change, UserCopies before) {
         List<AuthCommand.Builder> removal = removal(before);
         return switch (change) {
@@ -95,6 +95,10 @@ public record CopiesInV3(MemberView member, boolean dual) {
             when before.isShared(user.name()) -> password(user.name(), user.passwordHash());
             case AccessChange.UpdateUser user
             when removal.isEmpty() && before.isShared(user.name()) -> password(user.name(), user.passwordHash());
+            case AccessChange.DeleteUser user
+            when removal.isEmpty()
+                    && before.isShared(user.name())
+                    && !user.name().equals(AuthState.ROOT) -> List.of(deletion(user.name()));
             // Users of v3 are advised to do this too.
             case AccessChange.DeleteRole role
             when role.name().equals(Role.GUEST) && before.v3().enabled() -> List.of();
@@ -105,6 +109,11 @@ public record CopiesInV3(MemberView member, boolean dual) {
     private static List<AuthCommand.Builder> password(String name, String hash) {
         var request = AuthUserChangePasswordRequest.newBuilder().setName(name).setHashedPassword(encoded(hash));
         return hash.isEmpty() ? List.of() : List.of(AuthCommand.newBuilder().setUserChangePassword(request));
+    }
+
+    private static AuthCommand.Builder deletion(String user) {
+        return AuthCommand.newBuilder()
+                .setUserDelete(AuthUserDeleteRequest.newBuilder().setName(user));
     }
 
     private static String encoded(String hash) {
@@ -121,8 +130,7 @@ public record CopiesInV3(MemberView member, boolean dual) {
             steps.add(AuthCommand.newBuilder().setDisable(AuthDisableRequest.getDefaultInstance()));
         }
         for (String name : before.v3().userNames()) {
-            steps.add(AuthCommand.newBuilder()
-                    .setUserDelete(AuthUserDeleteRequest.newBuilder().setName(name)));
+            steps.add(deletion(name));
         }
         for (String name : before.v3().roleNames()) {
             steps.add(AuthCommand.newBuilder()
