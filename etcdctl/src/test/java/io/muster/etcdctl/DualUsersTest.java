@@ -124,6 +124,15 @@ class DualUsersTest {
     }
 
     @Test
+    void v2ChangeKeepsTheAuthenticationOfV3Keys() throws Exception {
+        ok("user add root:pw", "user add app:secret", "auth enable", V2 + "-u root:pw role remove guest");
+        ok("--user root:pw put a 1", V2 + "-u root:pw user remove app");
+
+        assertTrue(v3("--user root:pw auth status").out().startsWith("Authentication Status: true"));
+        assertEquals("root\n", v3("--user root:pw user list").out());
+    }
+
+    @Test
     void v3DeletesTheCopiesThatV2Keeps() throws Exception {
         ok("user add root:pw", "user add app:secret", "role add app", "auth enable", V2 + "set /guest 1");
         ok("--user root:pw user delete app", "--user root:pw role delete app");

@@ -89,7 +89,10 @@ public record CopiesInV3(MemberView member, boolean dual) {
 
     // A user of both APIs keeps one password, and changing it shows no preference for either. It ends in both.
     private List<AuthCommand.Builder> ofOwnChange(AccessChange change, UserCopies before) {
-        List<AuthCommand.Builder> removal = removal(before);
+        // v3's keys show that its users are in use, whatever happens in v2.
+        boolean inUse = before.v3().enabled() && member.v3().state().revision() > 1;
+        List<AuthCommand.Builder> removal =
+                inUse && !(change instanceof AccessChange.Disable) ? List.of() : removal(before);
         return switch (change) {
             case AccessChange.PutUser user
             when before.isShared(user.name()) -> password(user.name(), user.passwordHash());
