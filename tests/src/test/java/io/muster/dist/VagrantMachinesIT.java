@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +29,7 @@ class VagrantMachinesIT {
             Path.of(System.getProperty("muster.sources", "..")).toAbsolutePath();
     private static final String IMAGE =
             "muster-test-vagrant:" + ProcessHandle.current().pid();
+    private static final Pattern VANISHED_NETWORK = Pattern.compile("network [0-9a-f-]{36} not found");
     private static final List<String> MACHINES = List.of("core-01", "core-02", "core-03");
     private static final String V3 = "ETCDCTL_API=3 etcdctl --dial-timeout=30s --command-timeout=60s";
 
@@ -141,6 +143,8 @@ class VagrantMachinesIT {
     }
 
     private Command attempt(String... command) {
-        return Command.run(directory.resolve("vagrant"), variables, List.of(command), LIMIT);
+        Command done = Command.run(directory.resolve("vagrant"), variables, List.of(command), LIMIT);
+        // Vagrant lists all networks of the engine and then inspects them, while other tests remove theirs.
+        return done.exitCode() != 0 && VANISHED_NETWORK.matcher(done.errors()).find() ? attempt(command) : done;
     }
 }
