@@ -47,7 +47,7 @@ class DualUsersTest {
                 Map.of(Etcd2Signs.PROGRAM, "etcd")));
         // Bare lines cannot have timeouts, which would select an API. So both APIs are warmed up.
         Eventually.await("v3", () -> v3("get none").exitCode() == 0);
-        ok(V2 + "ls");
+        Eventually.await("published client URLs", () -> run(V2 + "ls", "").exitCode() == 0);
     }
 
     @AfterEach
