@@ -142,6 +142,10 @@ record BootstrapRecord(RecordApi api, PodSettings pod, Path dataDir) {
             values.put(STOPPED, own.get().id());
             var _ = api.replace(entries, values);
         }
+        // The cluster may have grown just before the stop, so the mark must not remove the other pods' entries.
+        if (Files.exists(soleMark()) && listsOtherMember(entries)) {
+            return objection(entries, clusterId);
+        }
         return confirm(clusterId, Files.exists(soleMark()));
     }
 
@@ -154,15 +158,9 @@ record BootstrapRecord(RecordApi api, PodSettings pod, Path dataDir) {
             DurableFile.forceDirectory(dataDir);
         }
         RecordApi.Entries entries = api.read();
-        Optional<String> conflict = otherCluster(entries, clusterId);
+        Optional<String> conflict = objection(entries, clusterId);
         if (conflict.isPresent()) {
             return conflict;
-        }
-        // Such a copy elects itself beside the cluster that has grown since.
-        if (Files.exists(soleMark()) && entries.values().containsKey(name()) && listsOtherMember(entries)) {
-            return Optional.of(
-                    "this pod's volume is an old copy from a time with one member; delete it, and run the other pods. To go back to that data instead, delete all other volumes, and then the entry "
-                            + name() + " of the ConfigMap " + pod.set());
         }
         if (!record(entries, clusterId, alone)) {
             return confirm(clusterId, alone);
@@ -171,6 +169,20 @@ record BootstrapRecord(RecordApi api, PodSettings pod, Path dataDir) {
             DurableFile.write(soleMark(), "", DurableFile.OWNER_ONLY);
         }
         return Optional.empty();
+    }
+
+    private Optional<String> objection(RecordApi.Entries entries, long clusterId) {
+        Optional<String> conflict = otherCluster(entries, clusterId);
+        // Such a copy elects itself beside the cluster that has grown since.
+        if (conflict.isEmpty()
+                && Files.exists(soleMark())
+                && entries.values().containsKey(name())
+                && listsOtherMember(entries)) {
+            return Optional.of(
+                    "this pod's volume is an old copy from a time with one member; delete it, and run the other pods. To go back to that data instead, delete all other volumes, and then the entry "
+                            + name() + " of the ConfigMap " + pod.set());
+        }
+        return conflict;
     }
 
     private Optional<String> otherCluster(RecordApi.Entries entries, long clusterId) {

@@ -102,10 +102,7 @@ public final class ScaleDown implements AutoCloseable {
                             || member.status().leaderId() == 0) {
                         shrinkTo(api.replicas());
                     }
-                    boolean alone = member.members().stream()
-                            .map(MemberInfo::id)
-                            .toList()
-                            .equals(List.of(member.id()));
+                    boolean alone = isAlone();
                     if (round % ROUNDS_PER_RECORD == 0 || alone != recordedAlone) {
                         // A sole member that has started without the API may be serving beside the real cluster.
                         Optional<String> conflict = record.confirm(member.clusterId(), alone);
@@ -125,6 +122,12 @@ public final class ScaleDown implements AutoCloseable {
         } catch (InterruptedException e) {
             // The member stops.
         }
+    }
+
+    // After a restart, the log has voters that the list of members lacks until their entries are applied.
+    private boolean isAlone() {
+        return member.members().stream().map(MemberInfo::id).toList().equals(List.of(member.id()))
+                && member.latestVoters().stream().allMatch(id -> id == member.id());
     }
 
     private void shrinkTo(int replicas) throws IOException, ExecutionException, InterruptedException {

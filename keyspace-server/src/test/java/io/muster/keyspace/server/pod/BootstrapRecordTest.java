@@ -163,6 +163,17 @@ class BootstrapRecordTest {
         assertWaits(pod(1).adopt(restored(1, CLUSTER), SUCCESSOR), "needs [db-0, db-2]");
     }
 
+    @Test
+    void anOldCopyIsHeldBackAfterARestartThatFollowedAScaleUpAtOnce() throws Exception {
+        run(1);
+        assertEquals(Optional.empty(), pod(1).confirm(CLUSTER, false));
+        assertEquals(Optional.empty(), pod(0).admit(CLUSTER));
+        assertEquals(Optional.empty(), pod(0).confirm(CLUSTER, false));
+
+        Files.createFile(pod(0).dataDir().resolve("sole-member"));
+        assertWaits(pod(0).admit(CLUSTER), "an old copy");
+    }
+
     private void run(int replicas) throws Exception {
         for (int ordinal = 0; ordinal < replicas; ordinal++) {
             assertEquals(Optional.empty(), pod(ordinal).confirm(CLUSTER, replicas == 1));
