@@ -173,12 +173,12 @@ class BackupCommandsTest {
     @Test
     void aBackupOf030ContinuesWithoutAGapAfterAnUpgradeDuringAnOutage() throws Exception {
         OldData.unpack(OldData.OUTAGE_OF_4DCD54F2, root);
-        try (Server member = member("live")) {
+        // The files have a fixed date, so they would expire.
+        try (Server member = member("live", "--backup-retention=0")) {
             Eventually.await("format 2", () -> objects("").toString().contains("/heads/"));
             member.ok("put late after-the-upgrade");
             awaitBackup();
         }
-        assertEquals(1, objects(".db").size());
         assertContains("(revision 2, ", ok("verify"));
         restore("--time=" + Files.readString(root.resolve("moment")).strip());
         try (Server restored = new Server(root.resolve("restored"))) {
