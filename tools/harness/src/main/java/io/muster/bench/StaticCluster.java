@@ -174,13 +174,16 @@ public final class StaticCluster implements AutoCloseable {
     /// Waits until every member is healthy.
     public void awaitHealthy() {
         for (int i = 0; i < members.size(); i++) {
-            V2Client client = client(i);
-            ServerProcess member = members.get(i);
-            Eventually.await("member" + i + " in " + directory + " to be healthy", FORMING_LIMIT, () -> {
-                member.requireAlive();
-                return client.healthy();
-            });
+            awaitHealthy(i);
         }
+    }
+
+    /// Waits until one member is healthy.
+    public void awaitHealthy(int member) {
+        Eventually.await("member" + member + " in " + directory + " to be healthy", FORMING_LIMIT, () -> {
+            process(member).requireAlive();
+            return client(member).healthy();
+        });
     }
 
     /// The number of the leading member. Waits until there is one.

@@ -1,5 +1,6 @@
 package io.muster.bench.overload;
 
+import io.muster.bench.Latencies;
 import io.muster.testing.WireClient;
 import java.io.IOException;
 import java.net.URI;

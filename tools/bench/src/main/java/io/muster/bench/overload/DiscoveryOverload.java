@@ -1,6 +1,7 @@
 package io.muster.bench.overload;
 
 import io.muster.bench.Directories;
+import io.muster.bench.Latencies;
 import io.muster.testing.WireClient;
 import java.io.IOException;
 import java.io.PrintStream;

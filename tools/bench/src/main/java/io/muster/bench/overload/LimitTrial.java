@@ -2,6 +2,7 @@ package io.muster.bench.overload;
 
 import io.muster.bench.Directories;
 import io.muster.bench.Image;
+import io.muster.bench.Latencies;
 import io.muster.bench.StaticCluster;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,5 +1,6 @@
 package io.muster.bench.overload;
 
+import io.muster.bench.Latencies;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

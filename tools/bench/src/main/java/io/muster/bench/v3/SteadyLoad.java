@@ -16,6 +16,7 @@ final class SteadyLoad implements AutoCloseable {
     private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos() / 400;
 
     private final StaticCluster cluster;
+    private final int target;
     private final GrpcLoop loop = new GrpcLoop();
     private final List<GrpcConnection> connections = new ArrayList<>();
     private final List<Watchers> watchers = new ArrayList<>();
@@ -23,17 +24,22 @@ final class SteadyLoad implements AutoCloseable {
     private long acknowledged;
     private int inFlight;
 
-    record Period(double cpuMicrosPerPut, double p99Millis, double megabytes) {}
+    record Period(int puts, double cpuMicrosPerPut, double p99Millis, double megabytes) {}
 
     SteadyLoad(StaticCluster cluster) throws IOException {
         this.cluster = cluster;
         for (int i = 0; i < cluster.size(); i++) {
             watchers.add(Watchers.open(loop, cluster.clientUrl(i), new Watchers.Layout(1, 1, 1), _ -> "/bench/"));
         }
-        String leader = cluster.clientUrl(cluster.leader());
+        target = cluster.leader();
         for (int i = 0; i < CLIENTS; i++) {
-            connections.add(loop.connect(leader));
+            connections.add(loop.connect(cluster.clientUrl(target)));
         }
+    }
+
+    /// The member that gets the puts, which was the leader at the start.
+    int target() {
+        return target;
     }
 
     /// @throws IllegalStateException if a put fails
@@ -57,6 +63,7 @@ final class SteadyLoad implements AutoCloseable {
         Duration cpu = cluster.processorTime().minus(cpuBefore);
         Arrays.sort(latencies);
         return new Period(
+                latencies.length,
                 cpu.toNanos() / 1e3 / latencies.length,
                 latencies[latencies.length * 99 / 100] / 1e6,
                 cluster.largestResidentMegabytes());

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /// The first two minutes of new clusters under a [SteadyLoad], in six periods.
 final class SteadyTrial implements V3Trial {
@@ -80,8 +79,6 @@ final class SteadyTrial implements V3Trial {
     }
 
     private static List<String> withRam(String size, List<String> server) {
-        String options = System.getenv().getOrDefault("MUSTER_JAVA_OPTS", "") + " -XX:MaxRAM=" + size;
-        return Stream.concat(Stream.of("env", "MUSTER_JAVA_OPTS=" + options), server.stream())
-                .toList();
+        return JvmOptions.added("-XX:MaxRAM=" + size, server);
     }
 }

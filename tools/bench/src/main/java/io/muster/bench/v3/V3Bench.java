@@ -26,6 +26,8 @@ public final class V3Bench {
         List<Trial> trials = new ArrayList<>();
         trials.add(new KubernetesTrial());
         trials.add(new SteadyTrial());
+        trials.add(new CountTrial());
+        trials.add(new RollingTrial());
         trials.addAll(List.of(NewClusterTrial.values()));
         trials.addAll(List.of(StartTrial.values()));
         trials.add(new DistantTrial());

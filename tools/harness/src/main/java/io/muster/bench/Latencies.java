@@ -1,4 +1,4 @@
-package io.muster.bench.overload;
+package io.muster.bench;
 
 import java.time.Duration;
 import java.util.List;
@@ -7,18 +7,18 @@ import java.util.Locale;
 /// The latencies of clients.
 ///
 /// @param sorted never empty
-record Latencies(List<Duration> sorted) {
-    static Latencies of(List<Duration> all) {
+public record Latencies(List<Duration> sorted) {
+    public static Latencies of(List<Duration> all) {
         return new Latencies(all.stream().sorted().toList());
     }
 
-    Duration percentile(int percent) {
+    public Duration percentile(int percent) {
         return sorted.get(Math.min(sorted.size() - 1, sorted.size() * percent / 100));
     }
 
     /// Waits until a request is due at a steady pace. A client that falls behind continues at once, and its
     /// delay counts for every request behind it.
-    static void awaitDue(long due) throws InterruptedException {
+    public static void awaitDue(long due) throws InterruptedException {
         long early = due - System.nanoTime();
         if (early > 0) {
             Thread.sleep(Duration.ofNanos(early));
