@@ -1,5 +1,6 @@
 package io.muster.grpc;
 
+import io.muster.common.thread.Borrower;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AbstractChannel;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Netty's view of a connection that Jetty accepted. It reads and writes by Jetty's end point, so TLS, limits and
 /// the search for slow clients stay in force.
 ///
-/// Its methods run on Netty's thread, except where they say otherwise.
+/// Its methods run in its [SharedLoop], except where they say otherwise.
 final class EndPointChannel extends AbstractChannel {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
     private static final int READ_BYTES = 8 << 10;
@@ -69,8 +70,8 @@ final class EndPointChannel extends AbstractChannel {
         this.first = Unpooled.wrappedBuffer(first);
     }
 
-    /// Reads what has arrived, on Jetty's selector. To await further input from Netty's thread would wake the selector
-    /// again for each request.
+    /// Reads what has arrived, on Jetty's selector, which also decodes a small input if the event loop is idle. To
+    /// await further input from Netty's thread would wake the selector again for each request.
     void read(Runnable orElse) {
         ByteBuffer input = SELECTOR_INPUT.get().limit(0);
         int filled = delivering ? 0 : fill(input);
@@ -78,14 +79,18 @@ final class EndPointChannel extends AbstractChannel {
             connectionIsClosed();
             return;
         }
-        if (filled > 0) {
-            ByteBuf copy = alloc().heapBuffer(filled).writeBytes(input);
-            delivering = true;
-            onEventLoop(() -> deliverOne(copy), orElse);
+        if (filled == 0) {
+            onEventLoop(this::readAll, orElse);
+            return;
         }
-        if (filled > 0 && filled < READ_BYTES) {
+        ByteBuf copy = alloc().heapBuffer(filled).writeBytes(input);
+        Runnable delivery = () -> onEventLoop(() -> deliverOne(copy), orElse);
+        delivering = true;
+        if (filled < READ_BYTES) {
+            Borrower.run(delivery, () -> true);
             connection.awaitInput();
         } else {
+            delivery.run();
             onEventLoop(this::readAll, orElse);
         }
     }
@@ -137,18 +142,22 @@ final class EndPointChannel extends AbstractChannel {
             long bytes = BufferUtil.remaining(buffers);
             if (bytes > JOINED_BYTES) {
                 connection.lingering.sending(endPoint);
+                endPoint.write(new Written(out, bytes, Unpooled.EMPTY_BUFFER), buffers);
+            } else {
+                writeJoined(out, buffers, (int) bytes);
             }
-            endPoint.write(new Written(out, bytes), bytes > JOINED_BYTES ? buffers : join(buffers, (int) bytes));
         }
     }
 
     // The socket and TLS have a cost for each buffer, and most hold a few bytes.
-    private static ByteBuffer[] join(ByteBuffer[] buffers, int bytes) {
-        ByteBuffer all = ByteBuffer.allocate(bytes);
+    private void writeJoined(ChannelOutboundBuffer out, ByteBuffer[] buffers, int bytes) {
+        ByteBuf joined = alloc().buffer(bytes);
+        ByteBuffer all = joined.internalNioBuffer(0, bytes);
+        int start = all.position();
         for (ByteBuffer buffer : buffers) {
             all.put(buffer);
         }
-        return new ByteBuffer[] {all.flip()};
+        endPoint.write(new Written(out, bytes, joined), all.position(start));
     }
 
     @Override
@@ -299,14 +308,17 @@ final class EndPointChannel extends AbstractChannel {
     private final class Written implements Callback {
         private final ChannelOutboundBuffer out;
         private final long bytes;
+        private final ByteBuf copy;
 
-        Written(ChannelOutboundBuffer out, long bytes) {
+        Written(ChannelOutboundBuffer out, long bytes, ByteBuf copy) {
+            this.copy = copy;
             this.out = out;
             this.bytes = bytes;
         }
 
         @Override
         public void succeeded() {
+            copy.release();
             if (eventLoop().inEventLoop()) {
                 done();
             } else {
@@ -316,6 +328,7 @@ final class EndPointChannel extends AbstractChannel {
 
         @Override
         public void failed(Throwable cause) {
+            copy.release();
             connectionIsClosed();
         }
 

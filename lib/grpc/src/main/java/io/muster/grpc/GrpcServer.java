@@ -4,9 +4,6 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.local.LocalIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
@@ -26,12 +23,14 @@ record GrpcServer(Server server, EventLoopGroup loops, HandOver door) {
         // Otherwise the log has a stack trace for each fault of a client. What remains are faults of ours.
         Logger library = Logger.getLogger("io.grpc");
         library.setLevel(Level.SEVERE);
-        LazyCalls calls = new LazyCalls(() -> new Calls(services.get(), limits, entrance));
+        EventLoopGroup loops = SharedLoop.group();
+        LazyCalls calls = new LazyCalls(() -> {
+            Calls started = new Calls(services.get(), limits, entrance);
+            // Not earlier, because the first call blocks.
+            loops.forEach(loop -> ((SharedLoop) loop).owner().lend());
+            return started;
+        });
         HandOver door = new HandOver(channel -> new ConnectionGuard(channel, limits, calls));
-        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
-                Runtime.getRuntime().availableProcessors(),
-                new DefaultThreadFactory("grpc", true),
-                LocalIoHandler.newFactory());
         ClientPolicy policy = limits.policy();
         NettyServerBuilder builder = NettyServerBuilder.forAddress(HandOver.ADDRESS)
                 .channelFactory(() -> door)

@@ -4,6 +4,8 @@
 /// of its own (`EndPointChannel`). Other modules see messages, futures and refusals here (`Services`), and neither
 /// gRPC's library nor Netty.
 ///
+/// "The connection's thread" is whichever thread runs its `SharedLoop` at that moment.
+///
 /// Streams that are not gRPC calls go back to the port's routes (`RequestStreams`).
 ///
 /// Every method gets the rules of `common.admission`. `ConnectionGuard` and `StreamGuard` apply the client timeout

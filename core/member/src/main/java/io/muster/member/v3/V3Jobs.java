@@ -31,6 +31,8 @@ public final class V3Jobs {
 
     public V3Jobs(EventLoop loop) {
         this.loop = loop;
+        // Sends the response and the events of a small write without waking another thread.
+        loop.borrowIdleLoops();
         loop.start();
     }
 

@@ -2,7 +2,7 @@ package io.muster.host.loop;
 
 import java.time.Duration;
 
-/// One thread that runs tasks in the order of their arrival. Every method may be called from any thread.
+/// Runs tasks one at a time, in the order of their arrival. Every method may be called from any thread.
 public interface EventLoop {
     void start();
 
@@ -21,6 +21,13 @@ public interface EventLoop {
                 },
                 pause.toNanos());
     }
+
+    /// Lets other threads run the tasks that they submit while this loop is idle. No task may block.
+    default void lendWhileIdle() {}
+
+    /// Lets this loop's thread run the tasks that it gives to such loops, while it has no others. They start only when
+    /// the task that submits them has ended.
+    default void borrowIdleLoops() {}
 
     /// Whether the caller is a task of this loop.
     boolean isCurrent();

@@ -1,10 +1,12 @@
 package io.muster.host.loop;
 
+import io.muster.common.thread.Borrower;
+import io.muster.common.thread.LoopOwner;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// An event loop on a thread of its own.
@@ -15,8 +17,11 @@ final class ThreadLoop implements EventLoop {
     private final PriorityQueue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos));
     private final Consumer<Throwable> onFault;
     private final Thread thread;
-    private volatile boolean asleep;
+    private final LoopOwner owner = new LoopOwner(new Tasks());
+    private final BooleanSupplier idle = tasks::isEmpty;
+    private volatile boolean borrows;
     private volatile boolean stopped;
+    private boolean hasNewTimer;
 
     private record Timer(long dueNanos, Runnable task) {}
 
@@ -33,30 +38,38 @@ final class ThreadLoop implements EventLoop {
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
-        if (asleep) {
-            LockSupport.unpark(thread);
-        }
+        owner.submitted();
     }
 
     @Override
     public void schedule(Runnable task, long delayNanos) {
         Timer timer = new Timer(System.nanoTime() + delayNanos, task);
         if (isCurrent()) {
-            timers.add(timer);
+            add(timer);
         } else {
-            execute(() -> timers.add(timer));
+            execute(() -> add(timer));
         }
     }
 
     @Override
+    public void lendWhileIdle() {
+        owner.lend();
+    }
+
+    @Override
+    public void borrowIdleLoops() {
+        borrows = true;
+    }
+
+    @Override
     public boolean isCurrent() {
-        return Thread.currentThread() == thread;
+        return owner.is(Thread.currentThread());
     }
 
     @Override
     public void stopNow() {
         stopped = true;
-        LockSupport.unpark(thread);
+        owner.handOver();
     }
 
     @Override
@@ -78,6 +91,7 @@ final class ThreadLoop implements EventLoop {
 
     private void run() {
         int sinceTimers = 0;
+        owner.start();
         try {
             while (!stopped) {
                 Runnable task = tasks.poll();
@@ -85,16 +99,27 @@ final class ThreadLoop implements EventLoop {
                     sinceTimers = 0;
                     runTimers();
                 }
-                if (task != null) {
-                    task.run();
-                } else {
+                if (task == null) {
                     sleep();
+                } else if (borrows && tasks.isEmpty()) {
+                    Borrower.run(task, idle);
+                } else {
+                    task.run();
                 }
             }
         } catch (Throwable fault) {
-            stopped = true;
-            onFault.accept(fault);
+            fail(fault);
         }
+    }
+
+    private void fail(Throwable fault) {
+        stopNow();
+        onFault.accept(fault);
+    }
+
+    private void add(Timer timer) {
+        timers.add(timer);
+        hasNewTimer = true;
     }
 
     private void runTimers() {
@@ -109,10 +134,33 @@ final class ThreadLoop implements EventLoop {
     private void sleep() {
         Timer next = timers.peek();
         long nanos = next == null ? Long.MAX_VALUE : next.dueNanos() - System.nanoTime();
-        asleep = true;
-        if (nanos > 0 && tasks.isEmpty() && !stopped) {
-            LockSupport.parkNanos(this, nanos);
+        hasNewTimer = false;
+        if (nanos > 0 && !stopped) {
+            owner.sleep(nanos);
         }
-        asleep = false;
+    }
+
+    private final class Tasks implements LoopOwner.Tasks {
+        @Override
+        public boolean isEmpty() {
+            return tasks.isEmpty() && !stopped;
+        }
+
+        @Override
+        public void runFirst() {
+            Runnable task = stopped ? null : tasks.poll();
+            try {
+                if (task != null) {
+                    task.run();
+                }
+            } catch (Throwable fault) {
+                fail(fault);
+            }
+        }
+
+        @Override
+        public boolean needsOwnThread() {
+            return hasNewTimer;
+        }
     }
 }

@@ -49,6 +49,7 @@ final class WatchLoop implements Executor {
         context.log().subscribe(kept);
         context.log().subscribe(inbox);
         inbox.startAt(context.log().state().revision());
+        thread.lendWhileIdle();
         thread.start();
     }
 
