@@ -85,6 +85,9 @@ jvm_options="-XX:+UseParallelGC -XX:-UseAdaptiveSizePolicy -XX:+ExitOnOutOfMemor
 # Deep inlining compiles a request's long call chain many times over, which lengthens the warm-up.
 jvm_options="$jvm_options -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50"
 
+# A request allocates hundreds of small objects, which compact headers make a sixth smaller.
+jvm_options="$jvm_options -XX:+UseCompactObjectHeaders"
+
 given_options=" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MUSTER_JAVA_OPTS:-} "
 
 # The young generation would follow the machine's memory, and all of it becomes resident. Heap.java knows this size.
