@@ -1,5 +1,6 @@
 package io.muster.grpc;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -10,13 +11,16 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
+import io.grpc.HasByteBuffer;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.io.ByteArrayInputStream;
+import io.muster.grpc.v3.PutRequest;
+import io.muster.grpc.v3.TxnRequest;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -33,15 +37,15 @@ final class EncodedRequest<Q extends MessageLite> {
 
     private final Message type;
     private final boolean opaque;
-    private final byte @Nullable [] bytes;
+    private final @Nullable ByteString bytes;
     private final long objects;
     private final Refusal refusal;
 
-    private EncodedRequest(Message type, boolean opaque, byte[] bytes) throws IOException {
+    private EncodedRequest(Message type, boolean opaque, ByteString bytes) throws IOException {
         this.type = type;
         this.opaque = opaque;
         this.bytes = bytes;
-        this.objects = opaque ? 0 : countObjects(CodedInputStream.newInstance(bytes), type.getDescriptorForType(), 0);
+        this.objects = opaque ? 0 : countObjects(bytes.newCodedInput(), type.getDescriptorForType(), 0);
         this.refusal = MALFORMED;
     }
 
@@ -60,21 +64,34 @@ final class EncodedRequest<Q extends MessageLite> {
             implements MethodDescriptor.Marshaller<EncodedRequest<Q>> {
         @Override
         public InputStream stream(EncodedRequest<Q> request) {
-            return new ByteArrayInputStream(Objects.requireNonNull(request.bytes));
+            return Objects.requireNonNull(request.bytes).newInput();
         }
 
         @Override
         public EncodedRequest<Q> parse(InputStream stream) {
             try {
-                byte[] bytes =
-                        stream instanceof KnownLength ? stream.readNBytes(stream.available()) : stream.readAllBytes();
-                return new EncodedRequest<>((Message) type, opaque, bytes);
+                return new EncodedRequest<>((Message) type, opaque, read(stream));
             } catch (IOException | StatusRuntimeException e) {
                 boolean tooLarge = Status.fromThrowable(e).getCode() == Status.Code.RESOURCE_EXHAUSTED;
                 return new EncodedRequest<>(
                         (Message) type, tooLarge ? Refusal.tooLargeDecompressed(maxBytes) : MALFORMED);
             }
         }
+    }
+
+    private static ByteString read(InputStream stream) throws IOException {
+        if (!(stream instanceof KnownLength)) {
+            return UnsafeByteOperations.unsafeWrap(stream.readAllBytes());
+        }
+        int size = stream.available();
+        ByteBuffer frame =
+                stream instanceof HasByteBuffer frames && frames.byteBufferSupported() ? frames.getByteBuffer() : null;
+        // A frame on the heap is StreamGuard's own copy, which nobody changes.
+        if (frame != null && frame.hasArray() && frame.remaining() == size) {
+            return UnsafeByteOperations.unsafeWrap(frame.array(), frame.arrayOffset() + frame.position(), size);
+        }
+        byte[] bytes = new byte[size];
+        return UnsafeByteOperations.unsafeWrap(bytes, 0, stream.readNBytes(bytes, 0, size));
     }
 
     /// The reason why [#parse] returns null.
@@ -84,7 +101,7 @@ final class EncodedRequest<Q extends MessageLite> {
 
     /// About how much heap the parsed request takes.
     long heapBytes() {
-        return bytes == null ? 0 : bytes.length + objects * OBJECT_BYTES;
+        return bytes == null ? 0 : bytes.size() + objects * OBJECT_BYTES;
     }
 
     /// The request without unknown fields, which nobody reads; null if it is malformed or too large.
@@ -95,10 +112,14 @@ final class EncodedRequest<Q extends MessageLite> {
             return null;
         }
         if (opaque) {
-            return (Q) BytesValue.of(UnsafeByteOperations.unsafeWrap(bytes));
+            return (Q) BytesValue.of(bytes);
         }
+        CodedInputStream in = bytes.newCodedInput();
+        // A write's keys and values are only copied into its command. A part of another request may outlive the
+        // call, and would keep all its bytes in memory.
+        in.enableAliasing(type instanceof PutRequest || type instanceof TxnRequest);
         try {
-            return (Q) DiscardUnknownFieldsParser.wrap(type.getParserForType()).parseFrom(bytes);
+            return (Q) DiscardUnknownFieldsParser.wrap(type.getParserForType()).parseFrom(in);
         } catch (InvalidProtocolBufferException e) {
             return null;
         }

@@ -1,12 +1,8 @@
 package io.muster.grpc;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import io.muster.common.admission.Allowance;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,26 +12,25 @@ import org.jspecify.annotations.Nullable;
 /// The messages of a stream that wait for their turn. Small ones are encoded at once, and leave in batches. Not
 /// thread-safe.
 final class ResponseQueue {
-    /// A stream is ready for more below this size, and a larger message is not copied.
+    /// A stream is ready for more below this size, and a larger message is sent in slices.
     static final int READY_BYTES = 64 << 10;
 
     // The heap around a queued message.
-    private static final int OVERHEAD_BYTES = 32;
+    private static final int OVERHEAD_BYTES = 96;
 
     /// What is sent in one step.
     sealed interface Step {
         /// Small messages.
         ///
-        /// @param messages each with its prefix
         /// @param bytes what they hold of the call's allowance
-        record Batch(List<byte[]> messages, long bytes) implements Step {}
+        record Batch(List<ByteString> messages, long bytes) implements Step {}
 
         record Slices(Outgoing.Sliced message) implements Step {}
     }
 
     private final Allowance output;
     private final Queue<Step> steps = new ArrayDeque<>(1);
-    private List<byte[]> batch = new ArrayList<>();
+    private List<ByteString> batch = new ArrayList<>();
     private long batchBytes;
 
     ResponseQueue(Allowance output) {
@@ -48,20 +43,15 @@ final class ResponseQueue {
         if (!output.grow(memory(size))) {
             return false;
         }
-        try {
-            message.writeTo(CodedOutputStream.newInstance(append(size), SliceSender.PREFIX_BYTES, size));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        append(message.toByteString());
         return true;
     }
 
-    /// Never fails: without room for a copy, the message is sent in slices.
+    /// Never fails: without room to keep it, the message is sent in slices.
     void add(Outgoing.Sliced message) {
         if (message.isInMemory() && message.size() <= READY_BYTES && output.growIfPlenty(memory(message.size()))) {
             try (message) {
-                ByteString bytes = message.next(READY_BYTES);
-                bytes.copyTo(append(bytes.size()), SliceSender.PREFIX_BYTES);
+                append(message.next(READY_BYTES));
             }
         } else {
             endBatch();
@@ -104,12 +94,9 @@ final class ResponseQueue {
         }
     }
 
-    private byte[] append(int size) {
-        byte[] bytes = new byte[SliceSender.PREFIX_BYTES + size];
-        ByteBuffer.wrap(bytes).putInt(1, size);
-        batch.add(bytes);
-        batchBytes += memory(size);
-        return bytes;
+    private void append(ByteString message) {
+        batch.add(message);
+        batchBytes += memory(message.size());
     }
 
     private void endBatch() {

@@ -1,11 +1,13 @@
 package io.muster.grpc;
 
+import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -50,17 +52,20 @@ final class StreamWriter {
         return stream != null && !stream.isHeadersSent() && !stream.isResetSent();
     }
 
-    /// Writes messages, each with its gRPC prefix. For a task of [#schedule].
+    /// Writes messages, and the gRPC prefix of each. For a task of [#schedule].
     ///
     /// @param done runs when the socket has accepted them, or the stream has ended
-    void write(int id, List<byte[]> messages, Runnable done) {
+    void write(int id, List<ByteString> messages, Runnable done) {
         int bytes = 0;
-        for (byte[] message : messages) {
-            bytes += message.length;
+        for (ByteString message : messages) {
+            bytes += SliceSender.PREFIX_BYTES + message.size();
         }
         ByteBuf data = buffer(bytes);
-        messages.forEach(data::writeBytes);
-        write(id, data, done);
+        ByteBuffer free = data.internalNioBuffer(0, bytes);
+        for (ByteString message : messages) {
+            message.copyTo(free.put((byte) 0).putInt(message.size()));
+        }
+        write(id, data.writerIndex(bytes), done);
     }
 
     /// Like the other `write`, for any bytes of a message.

@@ -38,6 +38,8 @@ public final class EntryCodec {
 
     private static final int CLUSTER_5_WITH_CLOCK = 11;
 
+    private static final int USUAL_COMMAND_BYTES = 96;
+
     private EntryCodec() {}
 
     public static byte[] encodeBatch(List<Command> commands) {
@@ -48,7 +50,7 @@ public final class EntryCodec {
     ///
     /// @param start the start of the batch in the result; the bytes before it are free
     public static byte[] encodeBatch(int start, List<Command> commands) {
-        return new ByteWriter(128)
+        return new ByteWriter(expectedBytes(start, commands))
                 .skip(start)
                 .octet(version(commands))
                 .list(commands, CommandCodec::write)
@@ -74,6 +76,17 @@ public final class EntryCodec {
                 || first == CLUSTER_3_WITH_CLOCK
                 || first == CLUSTER_4_WITH_CLOCK
                 || first == CLUSTER_5_WITH_CLOCK;
+    }
+
+    // Exact for v3 commands, so that their values are copied only once.
+    private static int expectedBytes(int start, List<Command> commands) {
+        long bytes = start + 1L + ByteWriter.sizeOfNumber(commands.size());
+        for (Command command : commands) {
+            bytes += command instanceof Command.V3(byte[] encoded)
+                    ? 1L + ByteWriter.sizeOfNumber(encoded.length) + encoded.length
+                    : USUAL_COMMAND_BYTES;
+        }
+        return Math.toIntExact(bytes);
     }
 
     private static int version(List<Command> commands) {

@@ -46,7 +46,6 @@ import org.slf4j.LoggerFactory;
 /// Raft log.
 public final class V3Data implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(V3Data.class);
-    private static final int SHARED_PUT_BYTES = 16 << 10;
     private static final Applied NOTHING = new Applied(List.of(), List.of(), Set.of());
 
     private final Path path;
@@ -303,18 +302,15 @@ public final class V3Data implements AutoCloseable {
     // A fault here would stop every member, so the store gets a command without a kind, which it rejects.
     private static V3Command parse(Command.V3 command) {
         try {
-            V3Command put = command.encoded().length < SHARED_PUT_BYTES ? null : parseSharedPut(command.encoded());
-            return put == null ? V3Command.parseFrom(command.encoded()) : put;
+            CodedInputStream in =
+                    UnsafeByteOperations.unsafeWrap(command.encoded()).newCodedInput();
+            in.enableAliasing(true);
+            V3Command shared = V3Command.parseFrom(in);
+            in.checkLastTagWas(0);
+            // The store copies keys and values, but keeps the parts of a permission.
+            return shared.hasAuth() ? V3Command.parseFrom(command.encoded()) : shared;
         } catch (IOException e) {
             return V3Command.getDefaultInstance();
         }
-    }
-
-    // The put shares the array. Null for other commands, in which a small value could keep a large array in memory.
-    private static @Nullable V3Command parseSharedPut(byte[] encoded) throws IOException {
-        CodedInputStream in = UnsafeByteOperations.unsafeWrap(encoded).newCodedInput();
-        in.enableAliasing(true);
-        V3Command command = V3Command.parseFrom(in);
-        return command.hasPut() ? command : null;
     }
 }

@@ -1,6 +1,7 @@
 package io.muster.mvcc.api;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,11 @@ public record KeyRange(ByteString start, @Nullable ByteString end) {
             }
         }
         return new KeyRange(prefix.isEmpty() ? ZERO : prefix, null);
+    }
+
+    /// A copy to keep. A request's key may share the array of the whole request, and so keep that in memory.
+    public static ByteString detached(ByteString key) {
+        return UnsafeByteOperations.unsafeWrap(key.toByteArray());
     }
 
     /// Whether exactly one key is in this range.

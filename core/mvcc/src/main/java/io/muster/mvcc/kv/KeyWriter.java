@@ -82,7 +82,8 @@ public final class KeyWriter {
         if (request.getLease() != 0 && !Leases.exists(tables, request.getLease())) {
             return V3Error.LEASE_NOT_FOUND.result();
         }
-        Version before = keys.newest(request.getKey());
+        ByteString key = KeyRange.detached(request.getKey());
+        Version before = keys.newest(key);
         PutResponse.Builder response = PutResponse.newBuilder();
         ByteString value = request.getValue();
         long lease = request.getLease();
@@ -102,8 +103,8 @@ public final class KeyWriter {
         }
         long create = before == null ? revision : before.create();
         long number = before == null ? 1 : before.number() + 1;
-        var after = new Version(request.getKey(), create, revision, changes, number, lease, value.size());
-        change(request.getKey(), before, after, value.toByteArray());
+        var after = new Version(key, create, revision, changes, number, lease, value.size());
+        change(key, before, after, value.toByteArray());
         puts++;
         return Result.of(response.setHeader(keys.header()).build());
     }
@@ -111,7 +112,7 @@ public final class KeyWriter {
     public Result<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, ResponseMemory memory) {
         DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
         int first = changes;
-        KeyRange rest = KeyRange.of(request.getKey(), request.getRangeEnd());
+        KeyRange rest = KeyRange.of(KeyRange.detached(request.getKey()), request.getRangeEnd());
         while (rest != null) {
             List<Version> chunk = new ArrayList<>();
             rest = readChunk(rest, chunk);

@@ -1,5 +1,6 @@
 package io.muster.mvcc.kv;
 
+import com.google.protobuf.ByteString;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.backend.Cursor;
 import java.util.ArrayDeque;
@@ -60,7 +61,9 @@ public final class RangeCounts {
 
     void remember(KeyRange range, long revision, long count) {
         if (count >= MIN_COUNT) {
-            add(new Known(range, revision, count));
+            ByteString end = range.end();
+            var kept = new KeyRange(KeyRange.detached(range.start()), end == null ? null : KeyRange.detached(end));
+            add(new Known(kept, revision, count));
         }
     }
 

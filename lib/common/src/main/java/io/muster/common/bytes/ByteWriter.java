@@ -31,6 +31,11 @@ public final class ByteWriter {
         bytes = new byte[Math.max(expected, 16)];
     }
 
+    /// The number of bytes that [#number] writes.
+    public static int sizeOfNumber(long value) {
+        return Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(value | 1), 7);
+    }
+
     /// Passes the remaining bytes on.
     public void drainTo(ByteSink out) {
         out.take(bytes, 0, size);
