@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The changes of the engine's group.
 final class EngineMembership {
@@ -17,6 +18,10 @@ final class EngineMembership {
 
     private final EngineNode node;
     private final EngineClock clock;
+    // Many checks ask for the group at each tick. The engine replaces its object at each change.
+    private volatile @Nullable Converted last;
+
+    private record Converted(RaftGroupMembers source, Group group) {}
 
     EngineMembership(EngineNode node, EngineClock clock) {
         this.node = node;
@@ -26,11 +31,19 @@ final class EngineMembership {
     /// The committed group, as far as this member knows. May be called from any thread.
     Group group() {
         RaftGroupMembers committed = node.node().getCommittedMembers();
-        return new Group(
-                ids(committed.getMembers()),
-                ids(committed.getVotingMembers()),
-                committed.getLogIndex(),
-                node.node().getEffectiveMembers().getLogIndex() != committed.getLogIndex());
+        boolean changing = node.node().getEffectiveMembers().getLogIndex() != committed.getLogIndex();
+        Converted known = last;
+        if (known == null || !known.source.equals(committed) || known.group.changing() != changing) {
+            known = new Converted(
+                    committed,
+                    new Group(
+                            ids(committed.getMembers()),
+                            ids(committed.getVotingMembers()),
+                            committed.getLogIndex(),
+                            changing));
+            last = known;
+        }
+        return known.group;
     }
 
     /// The voters that this member would ask in an election. May be called from any thread.

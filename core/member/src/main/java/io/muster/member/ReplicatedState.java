@@ -108,7 +108,7 @@ final class ReplicatedState implements Replica {
         if (versions != null) {
             versions.save();
         }
-        if (commands.stream().anyMatch(Command.SetClock.class::isInstance)) {
+        if (setsClock(commands)) {
             clock.set(store.logTime());
         } else {
             clock.moved(store.logTime());
@@ -117,6 +117,15 @@ final class ReplicatedState implements Replica {
             v3().apply(split.v3(), batch.origin() == self ? defer(commands, split.outcomes()) : List.of());
         }
         keyspace.applied(batch, raftIndex, split.outcomes());
+    }
+
+    private static boolean setsClock(List<Command> commands) {
+        for (Command command : commands) {
+            if (command instanceof Command.SetClock) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

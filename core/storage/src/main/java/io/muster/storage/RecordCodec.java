@@ -73,22 +73,27 @@ final class RecordCodec {
 
     /// The record at `position` of a segment; null when there is no sound one.
     static @Nullable Placed read(ByteBuffer segment, int position) {
+        int size = intactSize(segment, position);
+        if (size == 0) {
+            return null;
+        }
+        ByteBuffer payload = segment.slice(position + HEADER, segment.getInt(position));
+        LogRecord record = parse((byte) (segment.getInt(position + 8) >>> 24), payload);
+        return record == null ? null : new Placed(record, segment.getInt(position + 12), position + size);
+    }
+
+    /// The size of the record at `position`, including the padding; 0 unless it matches its checksum.
+    static int intactSize(ByteBuffer segment, int position) {
         int room = segment.limit() - position - HEADER;
         if (room < 0) {
-            return null;
+            return 0;
         }
         int length = segment.getInt(position);
         int type = segment.getInt(position + 8);
         if (length < 0 || length > room || type == 0 || (type & 0xFFFFFF) != 0) {
-            return null;
+            return 0;
         }
-        if (segment.getInt(position + 4) != checksum(segment, position, length)) {
-            return null;
-        }
-        LogRecord record = parse((byte) (type >>> 24), segment.slice(position + HEADER, length));
-        return record == null
-                ? null
-                : new Placed(record, segment.getInt(position + 12), position + padded(HEADER + length));
+        return segment.getInt(position + 4) == checksum(segment, position, length) ? padded(HEADER + length) : 0;
     }
 
     /// Whether the header at `position` could be that of the next record, whatever its checksum.

@@ -1,7 +1,6 @@
 package io.muster.storage;
 
 import io.muster.storage.Disk.OpenFile;
-import io.muster.storage.RecordCodec.Placed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -22,11 +21,12 @@ final class SegmentCheck {
             if (file.size() < end) {
                 throw SegmentScan.damaged(segment, (int) file.size());
             }
+            ByteBuffer usual = ByteBuffer.allocate(Math.min(PIECE, end));
             for (int position = 0; position < end; ) {
-                ByteBuffer piece = read(segment, file, position, Math.min(PIECE, end - position));
+                ByteBuffer piece = read(segment, file, position, usual.clear().limit(Math.min(PIECE, end - position)));
                 long first = piece.limit() < 4 ? 0 : RecordCodec.HEADER + Integer.toUnsignedLong(piece.getInt(0));
                 if (first > piece.limit() && first <= end - position) {
-                    piece = read(segment, file, position, (int) first);
+                    piece = read(segment, file, position, ByteBuffer.allocate((int) first));
                 }
                 int sound = soundBytes(piece);
                 if (sound == 0) {
@@ -38,16 +38,15 @@ final class SegmentCheck {
         }
     }
 
-    private static ByteBuffer read(Path segment, OpenFile file, int position, int size) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(size);
+    private static ByteBuffer read(Path segment, OpenFile file, int position, ByteBuffer bytes) throws IOException {
         SegmentScan.readBytes(segment, file, bytes, position);
         return bytes.flip();
     }
 
     private static int soundBytes(ByteBuffer piece) {
         int end = 0;
-        for (Placed placed = RecordCodec.read(piece, 0); placed != null; placed = RecordCodec.read(piece, end)) {
-            end = placed.end();
+        for (int size = RecordCodec.intactSize(piece, 0); size > 0; size = RecordCodec.intactSize(piece, end)) {
+            end += size;
         }
         return end;
     }

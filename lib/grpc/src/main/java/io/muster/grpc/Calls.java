@@ -15,6 +15,7 @@ import io.muster.common.admission.Audience;
 import io.muster.common.admission.Body;
 import io.muster.common.admission.Route;
 import io.muster.common.admission.RouteTable;
+import io.netty.util.AsciiString;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.HashMap;
@@ -44,10 +45,17 @@ final class Calls {
     private static final int PAUSE_SECONDS = 1;
 
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+    private final Map<AsciiString, Kind> kinds = new HashMap<>();
     private final Map<String, Metadata.Key<String>> headerKeys = new ConcurrentHashMap<>();
     private final GrpcPort.Limits limits;
     private final Entrance entrance;
     private final Services services;
+
+    /// @param mayWait whether a call may stay open for any time
+    record Kind(boolean unary, boolean mayWait) {
+        /// A stream, or an unknown method.
+        static final Kind OTHER = new Kind(false, true);
+    }
 
     Calls(Services services, GrpcPort.Limits limits, Entrance entrance) {
         this.limits = limits;
@@ -61,7 +69,11 @@ final class Calls {
                     new Route(POST, "/" + offer.method().name(), offer.audience(), Body.flat(limits.messageBytes()));
             ServerMethodDefinition<?, ?> definition = definition(offer);
             routes.add(route, definition);
-            methods.put(offer.method().name(), definition);
+            String name = offer.method().name();
+            methods.put(name, definition);
+            if (offer instanceof Services.Single) {
+                kinds.put(AsciiString.of("/" + name), new Kind(true, services.mayWait(name)));
+            }
         }
     }
 
@@ -70,13 +82,8 @@ final class Calls {
         return known == null ? unknown(name) : known;
     }
 
-    boolean isUnary(String path) {
-        var known = path.isEmpty() ? null : methods.get(path.substring(1));
-        return known != null && known.getMethodDescriptor().getType().clientSendsOneMessage();
-    }
-
-    boolean mayWait(String path) {
-        return !isUnary(path) || services.mayWait(path.substring(1));
+    Kind kind(@Nullable CharSequence path) {
+        return path == null ? Kind.OTHER : kinds.getOrDefault(AsciiString.of(path), Kind.OTHER);
     }
 
     /// Delays the end of a stream, because etcd's client reopens it within milliseconds.

@@ -116,10 +116,9 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             boolean last)
             throws Http2Exception {
         if (!streams.containsKey(id)) {
-            String path = String.valueOf(headers.path());
-            Calls methods = calls(id);
-            boolean unary = methods.isUnary(path);
-            if (!enter(methods.mayWait(path))) {
+            Calls.Kind kind = calls(id).kind(headers.path());
+            boolean unary = kind.unary();
+            if (!enter(kind.mayWait())) {
                 throw rejected(id, overBudget(unary, limits.callBytes()));
             }
             StreamUsage usage = new StreamUsage(http2.connection(), id, unary, limits, this);
@@ -154,7 +153,7 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             // gRPC sends the status after the responses so far. A reset would overtake both.
             return data.readableBytes() + padding;
         }
-        // A slice of one byte would keep the whole read buffer in memory.
+        // A slice of one byte would keep the whole read buffer in memory. EncodedRequest keeps a copy's array.
         ByteBuf copy = usage.intake().coversFrame() ? FrameAllocator.copyOfArriving(data) : Unpooled.copiedBuffer(data);
         try {
             return super.onDataRead(ctx, id, copy, padding, last);

@@ -6,6 +6,7 @@ import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
+import io.muster.grpc.v3.RequestOp;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
@@ -29,7 +30,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The v3 requests of a member's clients. Commands share the batches of v2, and linearizable reads share its requests
@@ -259,7 +259,15 @@ public final class ReplicatedV3 implements V3Log {
     }
 
     private static boolean puts(TxnRequest txn) {
-        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                .anyMatch(op -> op.hasRequestPut() || (op.hasRequestTxn() && puts(op.getRequestTxn())));
+        return puts(txn.getSuccessList()) || puts(txn.getFailureList());
+    }
+
+    private static boolean puts(List<RequestOp> ops) {
+        for (RequestOp op : ops) {
+            if (op.hasRequestPut() || (op.hasRequestTxn() && puts(op.getRequestTxn()))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -277,7 +277,7 @@ final class V3Applier {
         long start = setup.machine().scheduler().nanoTime();
         Applied applied;
         try {
-            applied = data.apply(entry, listeners.stream().anyMatch(V3Log.Listener::wantsEvents), clock::progressed);
+            applied = data.apply(entry, wantsEvents(), clock::progressed);
         } finally {
             clock.entryEnded();
         }
@@ -309,6 +309,15 @@ final class V3Applier {
         if (state.compactRevision() != before.compactRevision() && !replaying) {
             purge();
         }
+    }
+
+    private boolean wantsEvents() {
+        for (V3Log.Listener listener : listeners) {
+            if (listener.wantsEvents()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private V3Jobs.Job loading(Snapshot snapshot) {

@@ -63,7 +63,11 @@ public final class WriteBatch {
     }
 
     long bytes() {
-        return writes.stream().mapToLong(Write::bytes).sum();
+        long sum = 0;
+        for (Write write : writes) {
+            sum += write.bytes();
+        }
+        return sum;
     }
 
     List<Write> writes() {

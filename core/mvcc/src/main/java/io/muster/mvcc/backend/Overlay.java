@@ -73,7 +73,11 @@ public final class Overlay implements TableReader {
     /// The last change of each row.
     public List<Mutation> mutations() {
         List<Mutation> all = new ArrayList<>();
-        pending.values().forEach(rows -> rows.values().forEach(row -> all.add(row.change)));
+        for (NavigableMap<byte[], Row> rows : pending.values()) {
+            for (Row row : rows.values()) {
+                all.add(row.change);
+            }
+        }
         return all;
     }
 
@@ -100,13 +104,21 @@ public final class Overlay implements TableReader {
 
     /// Moves the changes to the overlay that is the base. No cursor may be open.
     public void moveTo(Overlay lower) {
-        pending.values().forEach(rows -> rows.values().forEach(row -> lower.replace(row.change, row.replaced)));
+        if (lower.bytes == 0) {
+            // An entry's first command, which is often its only one.
+            lower.pending.putAll(pending);
+            lower.bytes = bytes;
+            pending.clear();
+        } else {
+            pending.values().forEach(rows -> rows.values().forEach(row -> lower.replace(row.change, row.replaced)));
+        }
         clear();
     }
 
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
-        Row row = rows(table).get(key);
+        NavigableMap<byte[], Row> rows = pending.get(table);
+        Row row = rows == null ? null : rows.get(key);
         return row == null ? base.get(table, key) : row.change.value();
     }
 

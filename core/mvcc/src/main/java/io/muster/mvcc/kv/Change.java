@@ -11,12 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param after null for a deletion
 /// @param historyBytes [Totals#historyBytes] before this change
 record Change(
-        long revision,
-        int sub,
-        ByteString key,
-        @Nullable Version before,
-        @Nullable Version after,
-        long historyBytes) {
+        long revision, int sub, ByteString key, @Nullable Version before, @Nullable Version after, long historyBytes) {
     private static final int HAS_BEFORE = 1;
     private static final int HAS_AFTER = 2;
 
@@ -39,10 +34,10 @@ record Change(
                 Long.BYTES + 1 + Integer.BYTES + key.size() + Integer.bitCount(flags) * Version.BYTES);
         key.copyTo(row.putLong(historyBytes).put((byte) flags).putInt(key.size()));
         if (before != null) {
-            row.put(before.row());
+            before.putRow(row);
         }
         if (after != null) {
-            row.put(after.row());
+            after.putRow(row);
         }
         return row.array();
     }

@@ -114,7 +114,12 @@ public final class RequestCheck {
     }
 
     private static boolean isReadOnly(List<RequestOp> ops) {
-        return ops.stream().allMatch(op -> op.hasRequestTxn() ? isReadOnly(op.getRequestTxn()) : op.hasRequestRange());
+        for (RequestOp op : ops) {
+            if (!(op.hasRequestTxn() ? isReadOnly(op.getRequestTxn()) : op.hasRequestRange())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static @Nullable V3Error check(TxnRequest request, int maxOps, int depth) {

@@ -111,7 +111,10 @@ public final class Transaction {
     }
 
     private void choose(TxnRequest request) {
-        boolean succeeded = request.getCompareList().stream().allMatch(this::holds);
+        boolean succeeded = true;
+        for (int i = 0; succeeded && i < request.getCompareCount(); i++) {
+            succeeded = holds(request.getCompare(i));
+        }
         outcomes.add(succeeded);
         for (RequestOp op : succeeded ? request.getSuccessList() : request.getFailureList()) {
             if (op.hasRequestTxn()) {

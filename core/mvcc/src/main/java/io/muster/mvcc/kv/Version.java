@@ -27,14 +27,16 @@ record Version(ByteString key, long create, long mod, int sub, long number, long
     }
 
     byte[] row() {
-        return ByteBuffer.allocate(BYTES)
-                .putLong(create)
+        return putRow(ByteBuffer.allocate(BYTES)).array();
+    }
+
+    ByteBuffer putRow(ByteBuffer to) {
+        return to.putLong(create)
                 .putLong(mod)
                 .putInt(sub)
                 .putLong(number)
                 .putLong(lease)
-                .putInt(valueBytes)
-                .array();
+                .putInt(valueBytes);
     }
 
     long logicalBytes() {

@@ -74,7 +74,8 @@ final class CallMeters {
         private final Counter received;
         private final Counter sent;
         private final @Nullable Timer duration;
-        private final Map<Integer, Counter> handled = new ConcurrentHashMap<>();
+        private final Counter succeeded;
+        private final Map<Integer, Counter> failed = new ConcurrentHashMap<>();
         private final Map<String, Counter> byVersion = new ConcurrentHashMap<>();
 
         OfMethod(V3Method<?, ?> method, boolean extensive) {
@@ -86,7 +87,7 @@ final class CallMeters {
             this.received = counter("grpc_server_msg_received", "Messages received.", tags);
             this.sent = counter("grpc_server_msg_sent", "Messages sent.", tags);
             this.duration = extensive ? histogram() : null;
-            handled.put(0, handledCounter(0));
+            this.succeeded = handledCounter(0);
         }
 
         /// Counts a call, and returns the time to pass to [#handled]
@@ -113,7 +114,7 @@ final class CallMeters {
         }
 
         void handled(int status, long begun) {
-            handled.computeIfAbsent(status, this::handledCounter).increment();
+            (status == 0 ? succeeded : failed.computeIfAbsent(status, this::handledCounter)).increment();
             if (duration != null) {
                 duration.record(registry.config().clock().monotonicTime() - begun, TimeUnit.NANOSECONDS);
             }
