@@ -40,6 +40,7 @@ record BackgroundRun(TargetSystem target, InstantSource clock, PrintWriter out) 
                                     "-Xlog:aot=off",
                                     "-Xlog:cds=off",
                                     "--enable-native-access=ALL-UNNAMED",
+                                    "-XX:+UseCompactObjectHeaders",
                                     "-XX:+UseSerialGC",
                                     "-XX:TieredStopAtLevel=1",
                                     "-XX:-UsePerfData",

@@ -115,8 +115,7 @@ final class EncodedRequest<Q extends MessageLite> {
             return (Q) BytesValue.of(bytes);
         }
         CodedInputStream in = bytes.newCodedInput();
-        // A write's keys and values are only copied into its command. A part of another request may outlive the
-        // call, and would keep all its bytes in memory.
+        // A shared part keeps all bytes in memory. The store copies what it keeps of these two requests.
         in.enableAliasing(type instanceof PutRequest || type instanceof TxnRequest);
         try {
             return (Q) DiscardUnknownFieldsParser.wrap(type.getParserForType()).parseFrom(in);

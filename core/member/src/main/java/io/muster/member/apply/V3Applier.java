@@ -153,6 +153,9 @@ final class V3Applier {
                 }
             }
             loading.run();
+        });
+        // A job of its own, because the tasks that loading has given to other loops start only when that one ends.
+        jobs.add(() -> {
             // A store that had all entries was not replaced. The snapshot refers to it, so they must be durable.
             data.backend().flush();
             data.checkpoints().discard();

@@ -54,6 +54,7 @@ public final class V3Data implements AutoCloseable {
     private final Object replacing = new Object();
     private final V3Checkpoints checkpoints;
     private volatile MvccStore store;
+    private volatile boolean installing;
     private volatile boolean closed;
 
     /// @throws UnusableDataDir when the store cannot be opened
@@ -142,8 +143,17 @@ public final class V3Data implements AutoCloseable {
                     + snapshot.meta().index());
         }
         LOG.info("installing the received v3 files index={}", snapshot.meta().index());
-        synchronized (replacing) {
-            store = new MvccStore(checkpoints.install(header.mark().index()));
+        replace(() -> store = new MvccStore(checkpoints.install(header.mark().index())));
+    }
+
+    private void replace(V3Jobs.Job swap) throws IOException {
+        installing = true;
+        try {
+            synchronized (replacing) {
+                swap.run();
+            }
+        } finally {
+            installing = false;
         }
     }
 
@@ -165,10 +175,10 @@ public final class V3Data implements AutoCloseable {
                 loaded.apply(header.mark().index(), Instant.EPOCH, List.of());
             }
             staging.backend().flush();
-            synchronized (replacing) {
+            replace(() -> {
                 staging.commit();
                 store = loaded;
-            }
+            });
         }
     }
 
@@ -252,10 +262,10 @@ public final class V3Data implements AutoCloseable {
         return new V3Dump(mark.clockMillis(), state.revision(), state.keys(), 0, rows::copyTo);
     }
 
-    /// 0 while the store is replaced or closed.
+    /// 0 while the store is replaced or closed. `Status` asks on a selector's thread, which must not wait for that.
     public long diskBytes() {
         try {
-            return backend().diskBytes();
+            return installing ? 0 : backend().diskBytes();
         } catch (IllegalStateException replacedOrClosed) {
             return 0;
         }

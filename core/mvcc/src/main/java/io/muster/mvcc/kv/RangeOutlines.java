@@ -23,7 +23,8 @@ public final class RangeOutlines implements AutoCloseable {
         return Selection.of(keys, request).map(this::outline);
     }
 
-    Outline<RangeResponse> outline(Selection selection) {
+    Outline<RangeResponse> outline(Selection asked) {
+        Selection selection = asked.detached();
         if (selection.inKeyOrder() || selection.request().getCountOnly()) {
             // The shared counts are those of complete revisions that are not compacted.
             boolean shares = selection.laterChanges() == 0

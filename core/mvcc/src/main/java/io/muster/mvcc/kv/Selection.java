@@ -31,6 +31,15 @@ record Selection(Keys keys, RangeRequest request, long revision, int laterChange
         return Result.of(new Selection(keys, request, revision, 0));
     }
 
+    /// A copy to keep while a response is sent. See [KeyRange#detached].
+    Selection detached() {
+        RangeRequest own = request.toBuilder()
+                .setKey(KeyRange.detached(request.getKey()))
+                .setRangeEnd(KeyRange.detached(request.getRangeEnd()))
+                .build();
+        return new Selection(keys, own, revision, laterChanges);
+    }
+
     KeyRange range() {
         return KeyRange.of(request.getKey(), request.getRangeEnd());
     }
