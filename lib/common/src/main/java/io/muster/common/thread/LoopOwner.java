@@ -23,9 +23,9 @@ public final class LoopOwner {
     private static final Object NOT_STARTED = new Object();
 
     // A borrower cannot interrupt a long task, such as an event for thousands of watches. So after one, the loop is
-    // not lent for many times as long.
-    private static final long LONG_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final int PAUSE_FACTOR = 20;
+    // not lent for many times as long. A shorter limit would mistake a borrower's wait for a CPU for such a task.
+    private static final long LONG_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final int PAUSE_FACTOR = 10;
 
     private final Tasks tasks;
     // Null while the loop sleeps.
