@@ -11,7 +11,12 @@ import org.jspecify.annotations.Nullable;
 /// @param after null for a deletion
 /// @param historyBytes [Totals#historyBytes] before this change
 record Change(
-        long revision, int sub, ByteString key, @Nullable Version before, @Nullable Version after, long historyBytes) {
+        long revision,
+        int sub,
+        ByteString key,
+        @Nullable Version before,
+        @Nullable Version after,
+        long historyBytes) {
     private static final int HAS_BEFORE = 1;
     private static final int HAS_AFTER = 2;
 

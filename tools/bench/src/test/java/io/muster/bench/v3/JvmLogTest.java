@@ -8,8 +8,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class JvmLogTest {
-    private static final JvmLog COLLECTIONS = new JvmLog(
-            """
+    private static final JvmLog COLLECTIONS = new JvmLog("""
             [500ms] Using Parallel
             [1000ms] GC(0) Pause Young (Allocation Failure) 24M->3M(100M) 5.101ms
             [11000ms] GC(1) Pause Young (Allocation Failure) 130M->110M(200M) 4.200ms
@@ -36,8 +35,7 @@ class JvmLogTest {
 
     @Test
     void methodCountsOnceHoweverOftenItIsCompiled() {
-        JvmLog log = new JvmLog(
-                """
+        JvmLog log = new JvmLog("""
                 [10ms]    1       3       java.lang.String::indexOf (7 bytes)
                 [11ms]    2       4       java.lang.String::indexOf (7 bytes)
                 [12ms]    1       3       java.lang.String::indexOf (7 bytes)   made not entrant: not used
@@ -51,8 +49,7 @@ class JvmLogTest {
 
     @Test
     void onlyTheSourceOfAClassDecidesWhetherItIsFromAJar() {
-        JvmLog log = new JvmLog(
-                """
+        JvmLog log = new JvmLog("""
                 [10ms] java.util.jar.JarFile source: shared objects file
                 [11ms] java.util.jar.Manifest source: jrt:/java.base
                 [12ms] java.util.jar.JarFile$$Lambda/0x01 source: java.util.jar.JarFile
