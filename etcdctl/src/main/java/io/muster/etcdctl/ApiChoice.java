@@ -54,7 +54,23 @@ record ApiChoice(Subcommand command, V3Line v3) {
                 && probe.inV2(read(watch), true) == Lookup.MISSING) {
             return new Target.Both(session, watch.follow(), probe, v3);
         }
+        if (command instanceof Subcommand.Get get && !v3.hasV2Credentials() && probe.isExact()) {
+            warnOfHiddenKey(get.read(), probe);
+        }
         return new Target.V2(session, command);
+    }
+
+    // Whoever has used `put` would take v2's value for the one that they wrote.
+    private void warnOfHiddenKey(Read read, ApiProbe probe) throws CommandFailure {
+        if (!probe.use().has(Fact.V3_KEYS) || probe.inV2(read, false) != Lookup.FOUND) {
+            return;
+        }
+        boolean secured = probe.use().has(Fact.V3_AUTH);
+        if (secured || probe.inV3(v3.subject()) == Lookup.FOUND) {
+            v3.terminal()
+                    .printError("Warning: this is the v2 key, and v3 " + (secured ? "may have" : "has")
+                            + " another of that name; set ETCDCTL_API to 2 or 3");
+        }
     }
 
     // For a key that neither API has, v3 reports success. That would mislead a v2 script.

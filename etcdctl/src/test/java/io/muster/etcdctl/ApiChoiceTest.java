@@ -53,7 +53,10 @@ class ApiChoiceTest {
         ok(V2 + "set /dir/both v2");
         ok("put /dir/both v3");
         ok("put /dir v3");
-        assertEquals("v2\n", ok("get /dir/both"));
+        String hidden = "Warning: this is the v2 key, and v3 has another of that name; set ETCDCTL_API to 2 or 3\n";
+        assertEquals(new CommandLine(0, "v2\n", hidden), run("get /dir/both"));
+        ok(V2 + "set /alone v2");
+        assertEquals(new CommandLine(0, "v2\n", ""), run("get /alone"));
         assertEquals("/dir\nv3\n", ok("get /dir"));
         assertEquals("/dir/both\nv3\n", ok("get /dir/both --prefix"));
         assertEquals("foo\nbar\n", ok("get foo fop"));
