@@ -244,10 +244,6 @@
                       <shadedPattern>io.muster.shaded.io.netty.</shadedPattern>
                     </relocation>
                     <relocation>
-                      <pattern>io.perfmark.</pattern>
-                      <shadedPattern>io.muster.shaded.io.perfmark.</shadedPattern>
-                    </relocation>
-                    <relocation>
                       <pattern>io.prometheus.</pattern>
                       <shadedPattern>io.muster.shaded.io.prometheus.</shadedPattern>
                     </relocation>

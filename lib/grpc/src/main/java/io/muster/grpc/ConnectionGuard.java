@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 final class ConnectionGuard implements AutoCloseable {
     private final Channel channel;
     private final GrpcPort.Limits limits;
+    private final KeepAlive keepAlive;
+    private final GracefulClose graceful;
     private final StreamGuard streams;
     private final Allowance output;
     private final FrameScanner frames = FrameScanner.ofConnection();
@@ -23,24 +25,30 @@ final class ConnectionGuard implements AutoCloseable {
     private final Future<?> timer;
     private long unsentBytes;
 
-    /// @param channel has gRPC's handlers, and has read nothing yet
+    /// Adds HTTP/2 to a channel that has read nothing yet.
     ConnectionGuard(EndPointChannel channel, GrpcPort.Limits limits, LazyCalls calls) {
         this.channel = channel;
         this.limits = limits;
-        ChannelHandlerContext http2 = channel.pipeline().context(Http2ConnectionHandler.class);
-        this.streams = StreamGuard.install(http2, limits, calls);
+        Http2ConnectionHandler handler = Http2Codec.newHandler(limits);
+        ChannelHandlerContext http2 = channel.pipeline().addLast(handler).context(handler);
+        StreamWriter writer = new StreamWriter(http2);
+        this.keepAlive = KeepAlive.install(http2, limits.policy(), writer, this::disconnect);
+        this.graceful = GracefulClose.install(http2);
+        this.streams = StreamGuard.install(http2, channel.connection(), writer, limits, calls);
         RequestStreams.install(http2, channel.connection(), streams);
         this.output = new Allowance(limits.responseBytes());
         long millis = limits.timeout().toMillis();
         this.timer = channel.eventLoop().scheduleWithFixedDelay(this::check, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    StreamGuard streams() {
-        return streams;
+    /// Sends GOAWAY, and closes the connection when its calls have ended.
+    void shutDown() {
+        graceful.begin();
     }
 
     void received(ByteBuf bytes) {
         frames.scan(bytes);
+        keepAlive.received();
     }
 
     /// Counts what the socket has not accepted. HTTP/2 acknowledges frames also for a client that does not read.
@@ -58,6 +66,8 @@ final class ConnectionGuard implements AutoCloseable {
     @Override
     public void close() {
         timer.cancel(false);
+        keepAlive.close();
+        graceful.close();
         output.close();
     }
 

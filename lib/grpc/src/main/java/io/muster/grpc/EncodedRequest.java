@@ -11,17 +11,11 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
-import io.grpc.HasByteBuffer;
-import io.grpc.KnownLength;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.TxnRequest;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.util.Objects;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /// A request that is not parsed yet. Two bytes can become an object, so it first needs room for its parsed size.
@@ -57,41 +51,40 @@ final class EncodedRequest<Q extends MessageLite> {
         this.refusal = refusal;
     }
 
-    /// Throws nothing for a bad request, because gRPC would log a stack trace for each.
+    /// Reads the messages of one call.
     ///
-    /// @param maxBytes the limit that gRPC applies while it decompresses
-    record Reader<Q extends MessageLite>(Q type, boolean opaque, int maxBytes)
-            implements MethodDescriptor.Marshaller<EncodedRequest<Q>> {
-        @Override
-        public InputStream stream(EncodedRequest<Q> request) {
-            return Objects.requireNonNull(request.bytes).newInput();
-        }
-
-        @Override
-        public EncodedRequest<Q> parse(InputStream stream) {
+    /// @param gzip whether the call has declared that encoding
+    /// @param maxBytes the limit after decompression
+    record Decoder(boolean gzip, int maxBytes) {
+        <Q extends MessageLite> EncodedRequest<Q> read(Method<Q, ?> method, ArrivedFrames.Message message) {
+            Message type = (Message) method.question();
+            if (message.format() > (gzip ? 1 : 0)) {
+                return new EncodedRequest<>(type, unknownFormat(message.format()));
+            }
             try {
-                return new EncodedRequest<>((Message) type, opaque, read(stream));
-            } catch (IOException | StatusRuntimeException e) {
-                boolean tooLarge = Status.fromThrowable(e).getCode() == Status.Code.RESOURCE_EXHAUSTED;
-                return new EncodedRequest<>(
-                        (Message) type, tooLarge ? Refusal.tooLargeDecompressed(maxBytes) : MALFORMED);
+                ByteString bytes = message.format() == 0 ? message.bytes() : decompress(message.bytes());
+                return bytes.size() > maxBytes
+                        ? new EncodedRequest<>(type, Refusal.tooLargeDecompressed(maxBytes))
+                        : new EncodedRequest<>(type, method.opaque(), bytes);
+            } catch (IOException e) {
+                return new EncodedRequest<>(type, MALFORMED);
             }
         }
-    }
 
-    private static ByteString read(InputStream stream) throws IOException {
-        if (!(stream instanceof KnownLength)) {
-            return UnsafeByteOperations.unsafeWrap(stream.readAllBytes());
+        private ByteString decompress(ByteString compressed) throws IOException {
+            try (InputStream plain = new GZIPInputStream(compressed.newInput())) {
+                int beyondLimit = (int) Math.min(maxBytes + 1L, Integer.MAX_VALUE);
+                return UnsafeByteOperations.unsafeWrap(plain.readNBytes(beyondLimit));
+            }
         }
-        int size = stream.available();
-        ByteBuffer frame =
-                stream instanceof HasByteBuffer frames && frames.byteBufferSupported() ? frames.getByteBuffer() : null;
-        // A frame on the heap is StreamGuard's own copy, which nobody changes.
-        if (frame != null && frame.hasArray() && frame.remaining() == size) {
-            return UnsafeByteOperations.unsafeWrap(frame.array(), frame.arrayOffset() + frame.position(), size);
+
+        private static Refusal unknownFormat(int format) {
+            return new Refusal(
+                    Code.INTERNAL,
+                    format == 1
+                            ? "grpc: compressed flag set with identity or empty encoding"
+                            : "grpc: received unexpected payload format " + format);
         }
-        byte[] bytes = new byte[size];
-        return UnsafeByteOperations.unsafeWrap(bytes, 0, stream.readNBytes(bytes, 0, size));
     }
 
     /// The reason why [#parse] returns null.

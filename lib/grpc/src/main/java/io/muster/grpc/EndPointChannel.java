@@ -4,10 +4,8 @@ import io.muster.common.thread.Borrower;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AbstractChannel;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelMetadata;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultChannelConfig;
@@ -16,7 +14,6 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.eclipse.jetty.io.EndPoint;
@@ -33,21 +30,12 @@ final class EndPointChannel extends AbstractChannel {
     private static final int READ_BYTES = 8 << 10;
     private static final int READS_AT_ONCE = 16;
     private static final int BUFFERS_AT_ONCE = 256;
-    private static final long JOINED_BYTES = 32 << 10;
+    private static final int JOINED_BYTES = 32 << 10;
     private static final long WRITE_BYTES = 256 << 10;
-
-    private static final ThreadLocal<ByteBuffer> SELECTOR_INPUT =
-            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(READ_BYTES));
 
     private final GrpcConnection connection;
     private final EndPoint endPoint;
-    private final ChannelConfig config = new DefaultChannelConfig(this) {
-        @Override
-        public <T> boolean setOption(ChannelOption<T> option, T value) {
-            // The port has done that.
-            return option.equals(ChannelOption.SO_KEEPALIVE) || super.setOption(option, value);
-        }
-    };
+    private final ChannelConfig config = new DefaultChannelConfig(this).setAllocator(FrameAllocator.INSTANCE);
     private final Function<EndPointChannel, ConnectionGuard> guards;
     private @Nullable ConnectionGuard guard;
     private @Nullable ByteBuf first;
@@ -58,12 +46,8 @@ final class EndPointChannel extends AbstractChannel {
     private volatile boolean delivering;
 
     /// @param first what the client has sent already
-    EndPointChannel(
-            Channel parent,
-            GrpcConnection connection,
-            byte[] first,
-            Function<EndPointChannel, ConnectionGuard> guards) {
-        super(parent, ChannelNumber.next());
+    EndPointChannel(GrpcConnection connection, byte[] first, Function<EndPointChannel, ConnectionGuard> guards) {
+        super(null, ChannelNumber.next());
         this.connection = connection;
         this.guards = guards;
         this.endPoint = connection.getEndPoint();
@@ -73,18 +57,24 @@ final class EndPointChannel extends AbstractChannel {
     /// Reads what has arrived, on Jetty's selector, which also decodes a small input if the event loop is idle. To
     /// await further input from Netty's thread would wake the selector again for each request.
     void read(Runnable orElse) {
-        ByteBuffer input = SELECTOR_INPUT.get().limit(0);
-        int filled = delivering ? 0 : fill(input);
+        if (delivering) {
+            onEventLoop(this::readAll, orElse);
+            return;
+        }
+        ByteBuf input = alloc().ioBuffer(READ_BYTES);
+        int filled = fill(input);
         if (filled < 0) {
-            connectionIsClosed();
+            closeNow();
             return;
         }
         if (filled == 0) {
             onEventLoop(this::readAll, orElse);
             return;
         }
-        ByteBuf copy = alloc().heapBuffer(filled).writeBytes(input);
-        Runnable delivery = () -> onEventLoop(() -> deliverOne(copy), orElse);
+        Runnable delivery = () -> onEventLoop(() -> deliverOne(input), () -> {
+            input.release();
+            orElse.run();
+        });
         delivering = true;
         if (filled < READ_BYTES) {
             Borrower.run(delivery, () -> true);
@@ -95,18 +85,24 @@ final class EndPointChannel extends AbstractChannel {
         }
     }
 
-    /// Closes this channel after its connection. May be called on any thread.
-    void connectionIsClosed() {
+    /// Closes this channel, and ends its calls. May be called on any thread.
+    void closeNow() {
         onEventLoop(() -> unsafe().close(voidPromise()), () -> {});
+    }
+
+    /// Sends GOAWAY, and closes this channel when its calls have ended. May be called on any thread.
+    void shutDown() {
+        onEventLoop(
+                () -> {
+                    if (open) {
+                        guard().shutDown();
+                    }
+                },
+                () -> {});
     }
 
     GrpcConnection connection() {
         return connection;
-    }
-
-    /// The streams of a connection that has had input.
-    StreamGuard streams() {
-        return Objects.requireNonNull(guard).streams();
     }
 
     @Override
@@ -131,33 +127,54 @@ final class EndPointChannel extends AbstractChannel {
     @Override
     protected void doWrite(ChannelOutboundBuffer out) {
         while (!writes && !out.isEmpty()) {
-            // Netty uses the array again
-            ByteBuffer[] buffers = Arrays.copyOf(out.nioBuffers(BUFFERS_AT_ONCE, WRITE_BYTES), out.nioBufferCount());
-            if (buffers.length == 0) {
+            int bytes = joinedBytes(out);
+            if (bytes == 0) {
                 out.removeBytes(0);
-                continue;
-            }
-            writes = true;
-            // Not nioBufferSize(), which also counts the parts of a composite buffer that did not fit in the array.
-            long bytes = BufferUtil.remaining(buffers);
-            if (bytes > JOINED_BYTES) {
-                connection.lingering.sending(endPoint);
-                endPoint.write(new Written(out, bytes, Unpooled.EMPTY_BUFFER), buffers);
+            } else if (bytes > JOINED_BYTES) {
+                writeSeparately(out);
             } else {
-                writeJoined(out, buffers, (int) bytes);
+                writeJoined(out, bytes);
             }
         }
     }
 
+    /// The size of the flushed buffers, or more than `JOINED_BYTES`.
+    private static int joinedBytes(ChannelOutboundBuffer out) {
+        int[] bytes = {0};
+        forEachFlushed(out, buffer -> {
+            bytes[0] += Math.min(((ByteBuf) buffer).readableBytes(), JOINED_BYTES + 1);
+            return bytes[0] <= JOINED_BYTES;
+        });
+        return bytes[0];
+    }
+
+    private void writeSeparately(ChannelOutboundBuffer out) {
+        // Netty uses the array again
+        ByteBuffer[] buffers = Arrays.copyOf(out.nioBuffers(BUFFERS_AT_ONCE, WRITE_BYTES), out.nioBufferCount());
+        writes = true;
+        connection.lingering.sending(endPoint);
+        // Not nioBufferSize(), which also counts the parts of a composite buffer that did not fit in the array.
+        endPoint.write(new Written(out, BufferUtil.remaining(buffers), Unpooled.EMPTY_BUFFER), buffers);
+    }
+
     // The socket and TLS have a cost for each buffer, and most hold a few bytes.
-    private void writeJoined(ChannelOutboundBuffer out, ByteBuffer[] buffers, int bytes) {
+    private void writeJoined(ChannelOutboundBuffer out, int bytes) {
         ByteBuf joined = alloc().buffer(bytes);
-        ByteBuffer all = joined.internalNioBuffer(0, bytes);
-        int start = all.position();
-        for (ByteBuffer buffer : buffers) {
-            all.put(buffer);
+        forEachFlushed(out, flushed -> {
+            ByteBuf buffer = (ByteBuf) flushed;
+            joined.writeBytes(buffer, buffer.readerIndex(), buffer.readableBytes());
+            return true;
+        });
+        writes = true;
+        endPoint.write(new Written(out, bytes, joined), joined.internalNioBuffer(0, bytes));
+    }
+
+    private static void forEachFlushed(ChannelOutboundBuffer out, ChannelOutboundBuffer.MessageProcessor visitor) {
+        try {
+            out.forEachFlushedMessage(visitor);
+        } catch (Exception e) {
+            throw new IllegalStateException("a frame cannot be written", e);
         }
-        endPoint.write(new Written(out, bytes, joined), all.position(start));
     }
 
     @Override
@@ -199,8 +216,8 @@ final class EndPointChannel extends AbstractChannel {
     }
 
     @Override
-    protected SocketAddress remoteAddress0() {
-        return connection.address();
+    protected @Nullable SocketAddress remoteAddress0() {
+        return endPoint.getRemoteSocketAddress();
     }
 
     @Override
@@ -236,12 +253,11 @@ final class EndPointChannel extends AbstractChannel {
         }
         for (int i = 0; i < READS_AT_ONCE && open && !ended; i++) {
             ByteBuf input = alloc().ioBuffer(READ_BYTES);
-            int filled = fill(input.nioBuffer(0, READ_BYTES).limit(0));
+            int filled = fill(input);
             if (filled > 0) {
-                deliver(input.writerIndex(filled));
+                deliver(input);
                 continue;
             }
-            input.release();
             ended = filled < 0;
             break;
         }
@@ -258,15 +274,21 @@ final class EndPointChannel extends AbstractChannel {
             deliver(input);
             pipeline().fireChannelReadComplete();
             countUnsent();
+        } else {
+            input.release();
         }
     }
 
     private void deliver(ByteBuf input) {
+        guard().received(input);
+        pipeline().fireChannelRead(input);
+    }
+
+    private ConnectionGuard guard() {
         if (guard == null) {
             guard = guards.apply(this);
         }
-        guard.received(input);
-        pipeline().fireChannelRead(input);
+        return guard;
     }
 
     private void countUnsent() {
@@ -276,13 +298,21 @@ final class EndPointChannel extends AbstractChannel {
         }
     }
 
-    // Jetty appends between the limit and the capacity.
-    private int fill(ByteBuffer free) {
+    /// Reads into an empty buffer, and releases it unless the result is positive.
+    private int fill(ByteBuf input) {
+        int filled;
         try {
-            return endPoint.fill(free);
+            // Jetty appends between the limit and the capacity.
+            filled = endPoint.fill(input.nioBuffer(0, READ_BYTES).limit(0));
         } catch (IOException e) {
-            return -1;
+            filled = -1;
         }
+        if (filled > 0) {
+            input.writerIndex(filled);
+        } else {
+            input.release();
+        }
+        return filled;
     }
 
     private void onEventLoop(Runnable task, Runnable orElse) {
@@ -329,7 +359,7 @@ final class EndPointChannel extends AbstractChannel {
         @Override
         public void failed(Throwable cause) {
             copy.release();
-            connectionIsClosed();
+            closeNow();
         }
 
         @Override

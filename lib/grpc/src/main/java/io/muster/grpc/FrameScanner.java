@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/// Finds the boundaries of length-prefixed frames in a stream of bytes, without storing them. Netty and gRPC do not
-/// report whether they hold an incomplete frame.
+/// Finds the boundaries of length-prefixed frames in a stream of bytes, without storing them. Netty does not
+/// report whether it holds an incomplete frame, and a message needs its memory before it is read.
 final class FrameScanner {
     private static final int MESSAGE_PREFIX_BYTES = 5;
     private static final int PREFACE_BYTES = 24;

@@ -1,10 +1,8 @@
 package io.muster.grpc;
 
 import io.muster.common.net.RequestStream;
-import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,7 +22,6 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
     private final boolean strict;
     private final Acceptor acceptor;
     private final RequestStream.Server requests;
-    private final Address address = new Address(this);
     private final AtomicInteger calls = new AtomicInteger();
     private byte[] first = READ_AS_HEAD;
     private volatile @Nullable EndPointChannel channel;
@@ -36,26 +33,6 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
         ///
         /// @param first what the client has sent already
         void accept(GrpcConnection connection, byte[] first);
-    }
-
-    /// The address by which a call finds its connection.
-    static final class Address extends SocketAddress {
-        private static final long serialVersionUID = 1L;
-
-        private final transient GrpcConnection connection;
-
-        Address(GrpcConnection connection) {
-            this.connection = connection;
-        }
-
-        GrpcConnection connection() {
-            return connection;
-        }
-
-        @Override
-        public String toString() {
-            return String.valueOf(connection.getEndPoint().getRemoteSocketAddress());
-        }
     }
 
     GrpcConnection(
@@ -92,7 +69,7 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
         super.onClose(cause);
         EndPointChannel open = channel;
         if (open != null) {
-            open.connectionIsClosed();
+            open.closeNow();
         }
     }
 
@@ -138,7 +115,7 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
     void serveBy(EndPointChannel serving) {
         channel = serving;
         if (!getEndPoint().isOpen()) {
-            serving.connectionIsClosed();
+            serving.closeNow();
         }
     }
 
@@ -151,21 +128,12 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
         goingAway = true;
         EndPointChannel open = channel;
         if (open != null) {
-            var _ = open.close();
+            open.shutDown();
         }
-    }
-
-    /// For the connection's thread, once a call has begun.
-    StreamGuard streams() {
-        return Objects.requireNonNull(channel).streams();
     }
 
     RequestStream.Server requests() {
         return requests;
-    }
-
-    Address address() {
-        return address;
     }
 
     void callBegins() {

@@ -84,7 +84,7 @@ public final class GrpcPort implements AutoCloseable {
         stop(GrpcServer::drain);
     }
 
-    /// Ends all calls. Their connections are closed by whoever accepted them.
+    /// Ends all calls, and closes their connections.
     @Override
     public void close() {
         lingering.await();
@@ -112,7 +112,7 @@ public final class GrpcPort implements AutoCloseable {
             if (running == null || running.isCompletedExceptionally()) {
                 // The thread that serves all connections must not wait for this.
                 running = CompletableFuture.supplyAsync(
-                        () -> GrpcServer.start(services, limits, entrance), task -> Thread.ofPlatform()
+                        () -> new GrpcServer(services, limits, entrance), task -> Thread.ofPlatform()
                                 .name("grpc starter")
                                 .daemon()
                                 .start(task));

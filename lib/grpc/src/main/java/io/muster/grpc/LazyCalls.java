@@ -1,12 +1,10 @@
 package io.muster.grpc;
 
-import io.grpc.HandlerRegistry;
-import io.grpc.ServerMethodDefinition;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Starts a port's services at its first gRPC call. That call's thread waits for them.
-final class LazyCalls extends HandlerRegistry {
+final class LazyCalls {
     private final Supplier<Calls> start;
     private volatile @Nullable Calls calls;
 
@@ -18,11 +16,6 @@ final class LazyCalls extends HandlerRegistry {
     Calls get() {
         Calls known = calls;
         return known != null ? known : startOnce();
-    }
-
-    @Override
-    public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
-        return get().lookupMethod(name);
     }
 
     private synchronized Calls startOnce() {

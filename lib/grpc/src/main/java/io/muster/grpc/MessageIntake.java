@@ -1,7 +1,6 @@
 package io.muster.grpc;
 
 import com.google.protobuf.MessageLite;
-import io.grpc.ServerCall;
 import io.muster.common.admission.Allowance;
 import io.muster.common.admission.ProgressCheck.Awaiting;
 import io.muster.common.admission.RequestMemory;
@@ -16,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Takes each message of a call through the [RequestStages]. Its frames wait in gRPC's deframer, which may read them
+/// Takes each message of a call through the [RequestStages]. Its frames wait in [ArrivedFrames], and may be read
 /// only once the message is complete and has room on the heap. Until the message has its memory of arrival, the
 /// stream's window stops the client. For the connection's thread.
 final class MessageIntake implements AutoCloseable {
@@ -37,11 +36,11 @@ final class MessageIntake implements AutoCloseable {
     private final boolean unary;
     private final FrameScanner messages = FrameScanner.ofMessages(this::declared);
 
-    // The messages that need memory, and that gRPC may not read yet.
+    // The messages that need memory, and that may not be read yet.
     private final Queue<Declared> ahead = new ArrayDeque<>(0);
 
-    // The call, while it wants a message that gRPC may not read yet.
-    private @Nullable ServerCall<?, ?> asking;
+    // Whether the call wants a message that may not be read yet.
+    private boolean asking;
 
     // The next message, until it is on the heap.
     private @Nullable Arrival arrival;
@@ -63,8 +62,8 @@ final class MessageIntake implements AutoCloseable {
         /// Rejects the calls of this connection that are held back; false if there are none.
         boolean rejectHeldBack();
 
-        /// Reports that gRPC may have read frames that had waited.
-        void resumed();
+        /// Gives the call the messages that are admitted and complete.
+        void deliver();
 
         void refuse(Refusal refusal);
     }
@@ -111,8 +110,8 @@ final class MessageIntake implements AutoCloseable {
     }
 
     /// Asks for the next message of a call.
-    void request(ServerCall<?, ?> call) {
-        asking = call;
+    void request() {
+        asking = true;
         advance();
     }
 
@@ -131,7 +130,7 @@ final class MessageIntake implements AutoCloseable {
 
     /// Whether the call waits for its client, and not for memory.
     boolean awaitsClient() {
-        return asking != null && (arrival == null || arrival.stage == Stage.ARRIVING);
+        return asking && (arrival == null || arrival.stage == Stage.ARRIVING);
     }
 
     /// What the client timeout applies to. A large message may take long, like a body, as long as it advances.
@@ -165,7 +164,7 @@ final class MessageIntake implements AutoCloseable {
         }
     }
 
-    /// The number of messages that gRPC may read.
+    /// The number of messages that may be read.
     long admitted() {
         return admitted;
     }
@@ -204,7 +203,8 @@ final class MessageIntake implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        asking = null;
+        asking = false;
+        ahead.clear();
         releaseArrival();
         if (claim != null) {
             claim.close();
@@ -233,13 +233,13 @@ final class MessageIntake implements AutoCloseable {
     }
 
     private void declared(long length, boolean compressed) {
-        if (memory.waits() && (compressed || length > Allowance.FREE_BYTES) && !(unary && messages.completed() > 0)) {
+        if (memory.waits() && (compressed || length > Allowance.FREE_BYTES)) {
             ahead.add(new Declared(messages.completed(), messages.boundary(), length, compressed));
         }
     }
 
     private void advance() {
-        if (closed || asking == null || arrival != null) {
+        if (closed || !asking || arrival != null) {
             return;
         }
         Declared next = ahead.peek();
@@ -287,7 +287,7 @@ final class MessageIntake implements AutoCloseable {
         next.stage = Stage.ARRIVED;
         next.claim.arrived();
         if (missing > 0) {
-            admit(); // gRPC reports the truncated message
+            admit(); // the transport reports the truncated message
             return;
         }
         claim = memory.heap().claim();
@@ -314,12 +314,10 @@ final class MessageIntake implements AutoCloseable {
     }
 
     private void admit() {
-        ServerCall<?, ?> call = asking;
-        if (call != null) {
-            asking = null;
+        if (asking) {
+            asking = false;
             admitted++;
-            // A unary call also needs the news that there is no second message.
-            call.request(unary ? 2 : 1);
+            transport.deliver();
         }
     }
 
@@ -327,10 +325,7 @@ final class MessageIntake implements AutoCloseable {
         if (turn.isDone()) {
             then.accept(turn.join());
         } else {
-            var _ = turn.thenAccept(outcome -> transport.schedule(() -> {
-                then.accept(outcome);
-                transport.resumed();
-            }));
+            var _ = turn.thenAccept(outcome -> transport.schedule(() -> then.accept(outcome)));
         }
     }
 

@@ -52,6 +52,19 @@ final class ReceiveWindows {
         return true;
     }
 
+    /// Returns the window of bytes that have been read.
+    ///
+    /// @return whether there is something to flush
+    boolean consume(Http2Stream stream, int bytes) {
+        try {
+            // Does nothing for a closed stream.
+            return windows.consumeBytes(stream, bytes);
+        } catch (Http2Exception e) {
+            http2.onError(context, false, e);
+            return false;
+        }
+    }
+
     private void increment(Http2Stream stream, int bytes) {
         try {
             windows.incrementWindowSize(stream, bytes);

@@ -14,20 +14,15 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.netty.util.AsciiString;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /// Passes the streams of one connection that are not gRPC calls to the port's routes, which apply their own limits.
-/// gRPC never sees them. For the connection's thread.
+/// For the connection's thread.
 final class RequestStreams extends Http2FrameListenerDecorator {
-    private static final AsciiString CONTENT_TYPE = AsciiString.of("content-type");
-    private static final AsciiString GRPC = AsciiString.of("application/grpc");
-
     private final Http2ConnectionHandler http2;
-    private final ChannelHandlerContext context;
     private final GrpcConnection connection;
     private final StreamGuard calls;
     private final Map<Integer, RequestStream.Receiver> open = new HashMap<>();
@@ -35,12 +30,11 @@ final class RequestStreams extends Http2FrameListenerDecorator {
     private RequestStreams(ChannelHandlerContext context, GrpcConnection connection, StreamGuard calls) {
         super(calls);
         this.http2 = (Http2ConnectionHandler) context.handler();
-        this.context = context;
         this.connection = connection;
         this.calls = calls;
     }
 
-    /// @param context of gRPC's HTTP/2 handler, which has read nothing yet
+    /// @param context of the HTTP/2 handler, which has read nothing yet
     /// @param calls gets all other frames
     static void install(ChannelHandlerContext context, GrpcConnection connection, StreamGuard calls) {
         RequestStreams streams = new RequestStreams(context, connection, calls);
@@ -89,10 +83,7 @@ final class RequestStreams extends Http2FrameListenerDecorator {
     }
 
     private boolean isCall(Http2Headers headers) {
-        CharSequence type = headers.get(CONTENT_TYPE);
-        return type != null
-                && AsciiString.regionMatches(type, true, 0, GRPC, 0, GRPC.length())
-                && !connection.requests().takesGrpc();
+        return CallHeaders.isCall(headers) && !connection.requests().takesGrpc();
     }
 
     private final class Endings extends Http2ConnectionAdapter {
@@ -119,7 +110,7 @@ final class RequestStreams extends Http2FrameListenerDecorator {
             fields.forEach(field -> headers.add(field.name(), field.value()));
             calls.writer().schedule(() -> {
                 if (isWritable()) {
-                    var _ = http2.encoder().writeHeaders(context, stream.id(), headers, 0, false, context.newPromise());
+                    var _ = calls.writer().writeHeaders(stream, headers, false);
                 }
             });
         }
@@ -128,9 +119,9 @@ final class RequestStreams extends Http2FrameListenerDecorator {
         public void sendBody(byte[] part, boolean last, Runnable sent) {
             calls.writer().schedule(() -> {
                 if (isWritable()) {
-                    var promise = context.newPromise().addListener(_ -> sent.run());
-                    var _ = http2.encoder()
-                            .writeData(context, stream.id(), Unpooled.wrappedBuffer(part), 0, last, promise);
+                    var _ = calls.writer()
+                            .writeData(stream, Unpooled.wrappedBuffer(part), last)
+                            .addListener(_ -> sent.run());
                 } else {
                     sent.run();
                 }
@@ -139,28 +130,20 @@ final class RequestStreams extends Http2FrameListenerDecorator {
 
         @Override
         public void consumed(int bytes) {
-            calls.writer().schedule(() -> {
-                try {
-                    // Does nothing for a closed stream.
-                    http2.decoder().flowController().consumeBytes(stream, bytes);
-                } catch (Http2Exception e) {
-                    http2.onError(context, false, e);
-                }
-            });
+            calls.writer().schedule(() -> calls.windows().consume(stream, bytes));
         }
 
         @Override
         public void reset() {
             calls.writer().schedule(() -> {
                 if (isWritable()) {
-                    var _ = http2.resetStream(
-                            context, stream.id(), Http2Error.INTERNAL_ERROR.code(), context.newPromise());
+                    calls.writer().reset(stream, Http2Error.INTERNAL_ERROR);
                 }
             });
         }
 
         private boolean isWritable() {
-            return stream.state().localSideOpen() && !stream.isResetSent();
+            return StreamWriter.isOpen(stream);
         }
     }
 }

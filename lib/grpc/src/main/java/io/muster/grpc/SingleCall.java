@@ -1,63 +1,58 @@
 package io.muster.grpc;
 
 import com.google.protobuf.MessageLite;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.Status;
 import io.muster.common.admission.Allowance;
 import io.muster.common.admission.Budget;
 import io.muster.common.admission.Reservation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A call with one question and one answer.
-final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<EncodedRequest<Q>> implements Calls.Working {
-    private final ServerCall<?, MessageLite> call;
+final class SingleCall<Q extends MessageLite> implements Calls.Working {
+    private static final CompletableFuture<?> NOTHING = CompletableFuture.completedFuture(null);
+
+    private final Services.Single<Q, ?> offer;
     private final GrpcCaller caller;
-    private final BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<Outgoing>>> server;
     private final MessageIntake intake;
+    private final CallResponse response;
+    private final EncodedRequest.Decoder decoder;
     private final @Nullable Budget waitingCalls;
     private final Allowance output;
     private final StreamWriter writer;
-    private final int id;
     private Outgoing.@Nullable Sliced sending;
-    private @Nullable EncodedRequest<Q> question;
+    private boolean asked;
     private boolean decided;
-    private CompletableFuture<?> served = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> served = NOTHING;
 
     /// @param waitingCalls the budget of open calls if this one may wait for any time, otherwise null
     SingleCall(
-            ServerCall<?, MessageLite> call,
+            Services.Single<Q, ?> offer,
             GrpcCaller caller,
-            StreamGuard guard,
-            @Nullable Budget waitingCalls,
-            BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<Outgoing>>> server) {
-        this.call = call;
+            StreamUsage input,
+            EncodedRequest.Decoder decoder,
+            @Nullable Budget waitingCalls) {
+        this.offer = offer;
         this.caller = caller;
-        this.server = server;
+        this.intake = input.intake();
+        this.response = input.response();
+        this.decoder = decoder;
         this.waitingCalls = waitingCalls;
-        this.writer = guard.writer();
-        this.id = guard.newestStream();
-        this.intake = guard.intake();
+        this.writer = response.writer();
         this.output = caller.responseMemory();
-        intake.request(call);
-    }
-
-    @Override
-    public void onMessage(EncodedRequest<Q> message) {
-        question = message;
     }
 
     @Override
     public void onHalfClose() {
-        EncodedRequest<Q> encoded = question;
-        question = null;
-        if (encoded == null || decided) {
+        if (!asked) {
             refuse(new Refusal(Code.INVALID_ARGUMENT, "the call has no message"));
-            return;
         }
+    }
+
+    @Override
+    public void onMessage(ArrivedFrames.Message message) {
+        asked = true;
+        EncodedRequest<Q> encoded = decoder.read(offer.method(), message);
         long bytes = encoded.heapBytes();
         var _ = intake.serve(encoded, request -> serve(request, bytes), this::refuse)
                 .exceptionally(fault -> {
@@ -72,12 +67,7 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
     }
 
     @Override
-    public void onCancel() {
-        onComplete();
-    }
-
-    @Override
-    public void onComplete() {
+    public void onEnd() {
         if (sending != null) {
             sending.close();
         }
@@ -93,9 +83,8 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
     public void refuse(Refusal refusal) {
         if (!decided) {
             decided = true;
-            question = null;
             intake.close();
-            Calls.refuse(call, refusal);
+            response.close(refusal);
         }
     }
 
@@ -117,7 +106,7 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
         decided = true;
         // Not a stage of the reply, which would keep the response on the heap while it is sent.
         CompletableFuture<?> responded = new CompletableFuture<>();
-        var _ = server.apply(request, caller).whenComplete((outcome, fault) -> {
+        var _ = offer.server().apply(request, caller).whenComplete((outcome, fault) -> {
             responded.complete(null);
             // On the connection's thread, the headers, the message and the status share one flush.
             writer.schedule(() -> respond(outcome, fault));
@@ -127,7 +116,7 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
     }
 
     private void fail(Throwable fault) {
-        call.close(Status.INTERNAL.withDescription(fault.toString()), new Metadata());
+        response.close(new Refusal(Code.INTERNAL, fault.toString()));
     }
 
     private void respond(GrpcReply<Outgoing> reply, @Nullable Throwable fault) {
@@ -140,9 +129,9 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
             case GrpcReply.Answer<Outgoing>(Outgoing.Sliced sliced) -> send(sliced);
             case GrpcReply.Refused<Outgoing>(Refusal refusal, CompletionStage<Void> due) -> {
                 if (due == null) {
-                    Calls.refuse(call, refusal);
+                    response.close(refusal);
                 } else {
-                    var _ = due.thenRun(() -> writer.schedule(() -> Calls.refuse(call, refusal)));
+                    var _ = due.thenRun(() -> writer.schedule(() -> response.close(refusal)));
                 }
             }
         }
@@ -150,17 +139,14 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
 
     private void send(MessageLite message) {
         if (output.cover(message.getSerializedSize())) {
-            call.sendHeaders(new Metadata());
-            call.sendMessage(message);
-            call.close(Status.OK, new Metadata());
+            response.succeed(message);
         } else {
-            Calls.refuse(call, new Refusal(Code.RESOURCE_EXHAUSTED, output.refusal()));
+            response.close(new Refusal(Code.RESOURCE_EXHAUSTED, output.refusal()));
         }
     }
 
     private void send(Outgoing.Sliced message) {
         sending = message;
-        call.sendHeaders(new Metadata());
-        new SliceSender(message, writer, id, output, failure -> Calls.end(call, failure.orElse(null))).sendNext();
+        new SliceSender(message, response, output, failure -> response.close(failure.orElse(null))).sendNext();
     }
 }

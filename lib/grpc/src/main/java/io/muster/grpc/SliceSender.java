@@ -17,29 +17,23 @@ final class SliceSender {
 
     private final Outgoing.Sliced message;
     private final StreamWriter writer;
-    private final int id;
+    private final CallResponse response;
     private final Allowance output;
     private final Consumer<Optional<Refusal>> done;
     private long sent;
 
-    /// @param id of a stream whose headers gRPC has been given
     /// @param done gets the reason if the message is incomplete; the call must then end with it
-    SliceSender(
-            Outgoing.Sliced message, StreamWriter writer, int id, Allowance output, Consumer<Optional<Refusal>> done) {
+    SliceSender(Outgoing.Sliced message, CallResponse response, Allowance output, Consumer<Optional<Refusal>> done) {
         this.message = message;
-        this.writer = writer;
-        this.id = id;
+        this.writer = response.writer();
+        this.response = response;
         this.output = output;
         this.done = done;
     }
 
     /// For a task of [StreamWriter#schedule].
     void sendNext() {
-        if (writer.awaitsHeaders(id)) {
-            writer.schedule(this::sendNext);
-            return;
-        }
-        if (!writer.isOpen(id)) {
+        if (!response.begin()) {
             finish(Optional.of(CANCELLED));
             return;
         }
@@ -56,14 +50,14 @@ final class SliceSender {
         }
         slice.asReadOnlyByteBufferList().forEach(data::writeBytes);
         sent += slice.size();
-        writer.write(id, data, () -> {
+        writer.write(response.stream(), data, () -> {
             output.shrink(reserved);
             writer.schedule(sent < message.size() ? this::sendNext : () -> finish(Optional.empty()));
         });
     }
 
     private int reserve() {
-        int wanted = (int) Math.min(Math.min(writer.room(id), MAX_SLICE_BYTES), message.size() - sent);
+        int wanted = (int) Math.min(Math.min(writer.room(response.stream()), MAX_SLICE_BYTES), message.size() - sent);
         return wanted > MIN_SLICE_BYTES && output.growIfPlenty(wanted) ? wanted : 0;
     }
 

@@ -1,37 +1,32 @@
 package io.muster.grpc;
 
 import com.google.protobuf.MessageLite;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.muster.common.admission.Allowance;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A call with a stream both ways.
 ///
 /// It writes one batch of small messages, or one large message, at a time. Each counts against the response budget
 /// until the socket has accepted it.
-final class StreamCall<Q extends MessageLite, A extends MessageLite> extends ServerCall.Listener<EncodedRequest<Q>>
-        implements Stream.Answers<A>, Calls.Working {
+final class StreamCall<Q extends MessageLite, A extends MessageLite> implements Stream.Answers<A>, Calls.Working {
     // What may wait for a client of a strict port, in addition to the batch that is being sent.
     private static final long WAITING_BYTES_MAX = 1 << 20;
 
-    private final ServerCall<?, ?> call;
+    private final Method<Q, A> method;
+    private final EncodedRequest.Decoder decoder;
     private final GrpcPort.Limits limits;
     private final Allowance output;
-    private final StreamGuard guard;
     private final MessageIntake intake;
     private final StreamWriter writer;
-    private final int id;
+    private final CallResponse response;
     private final Stream<Q> stream;
     private volatile @Nullable Runnable whenReady;
 
     // For the connection's thread.
     private CompletionStage<?> taken = CompletableFuture.completedFuture(null);
-    private boolean begun;
 
     // Guarded by this.
     private final ResponseQueue waiting;
@@ -43,35 +38,35 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
     private @Nullable Runnable closing;
 
     StreamCall(
-            ServerCall<?, ?> call,
+            Services.Streaming<Q, A> offer,
             GrpcCaller caller,
-            StreamGuard guard,
-            GrpcPort.Limits limits,
-            BiFunction<Stream.Answers<A>, GrpcCaller, Stream<Q>> server) {
-        this.call = call;
+            StreamUsage input,
+            EncodedRequest.Decoder decoder,
+            GrpcPort.Limits limits) {
+        this.method = offer.method();
+        this.decoder = decoder;
         this.limits = limits;
         this.output = caller.responseMemory();
         if (!limits.policy().strict()) {
             output.leaveSpare();
         }
         this.waiting = new ResponseQueue(output);
-        this.guard = guard;
-        this.intake = guard.intake();
-        this.writer = guard.writer();
-        this.id = guard.newestStream();
-        this.stream = server.apply(this, caller);
-        intake.request(call);
+        this.intake = input.intake();
+        this.response = input.response();
+        this.writer = response.writer();
+        this.stream = offer.server().apply(this, caller);
     }
 
     @Override
-    public void onMessage(EncodedRequest<Q> encoded) {
+    public void onMessage(ArrivedFrames.Message message) {
+        EncodedRequest<Q> encoded = decoder.read(method, message);
         CompletionStage<Boolean> stage = intake.serve(encoded, stream::take, this::refuseAfterPause);
         taken = stage;
         var _ = stage.whenComplete((served, fault) -> {
             if (fault != null) {
                 abort(fault.toString());
             } else if (served) {
-                guard.run(() -> intake.request(call));
+                writer.run(intake::request);
             }
         });
     }
@@ -81,7 +76,7 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
         return taken;
     }
 
-    // gRPC reports this as soon as it has delivered the last message.
+    // The last message may not be served yet.
     @Override
     public void onHalfClose() {
         var _ = taken.thenRun(() -> {
@@ -89,16 +84,6 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
                 stream.halfClosed();
             }
         });
-    }
-
-    @Override
-    public void onCancel() {
-        end();
-    }
-
-    @Override
-    public void onComplete() {
-        end();
     }
 
     @Override
@@ -156,7 +141,7 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
             return;
         }
         ended = true;
-        closing = () -> Calls.end(call, refusal);
+        closing = () -> response.close(refusal);
         scheduleWrite();
     }
 
@@ -170,7 +155,7 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
         scheduleWrite();
     }
 
-    // A status follows a batch in gRPC's own queue, but must wait for the last slice of a message.
+    // A status follows a batch in Netty's own queue, but must wait for the last slice of a message.
     private synchronized void scheduleWrite() {
         boolean due = writing == null
                 ? closing != null || !waiting.isEmpty()
@@ -185,10 +170,6 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
         ResponseQueue.Step step = null;
         Runnable close = null;
         synchronized (this) {
-            if (!waiting.isEmpty() && !sendHeaders()) {
-                writer.schedule(this::write);
-                return;
-            }
             scheduled = false;
             if (writing == null) {
                 step = waiting.poll();
@@ -202,9 +183,15 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
         }
         switch (step) {
             case null -> {}
-            case ResponseQueue.Step.Batch batch -> writer.write(id, batch.messages(), () -> written(batch.bytes()));
+            case ResponseQueue.Step.Batch batch -> {
+                if (response.begin()) {
+                    writer.write(response.stream(), batch.messages(), () -> written(batch.bytes()));
+                } else {
+                    written(batch.bytes());
+                }
+            }
             case ResponseQueue.Step.Slices slices ->
-                new SliceSender(slices.message(), writer, id, output, this::sliced).sendNext();
+                new SliceSender(slices.message(), response, output, this::sliced).sendNext();
         }
         if (close != null) {
             close.run();
@@ -220,15 +207,6 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
             }
         });
         written(0);
-    }
-
-    /// Whether messages may follow. gRPC's library writes the headers in a later task.
-    private boolean sendHeaders() {
-        if (!begun) {
-            begun = true;
-            call.sendHeaders(new Metadata());
-        }
-        return !writer.awaitsHeaders(id);
     }
 
     private void written(long bytes) {
@@ -278,12 +256,13 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
 
     private synchronized void closeWith(Refusal refusal) {
         if (!closed) {
-            closing = () -> Calls.refuse(call, refusal);
+            closing = () -> response.close(refusal);
             scheduleWrite();
         }
     }
 
-    private void end() {
+    @Override
+    public void onEnd() {
         synchronized (this) {
             dropWaiting();
             closed = true;

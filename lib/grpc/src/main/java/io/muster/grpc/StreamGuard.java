@@ -5,7 +5,6 @@ import io.muster.common.admission.Budget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
@@ -13,53 +12,60 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
-import java.util.HashMap;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies the budgets and the client timeout to the streams of one connection. It sits between Netty's decoder and
-/// gRPC, which reports only complete messages. For the connection's thread.
+/// Turns the streams of one connection into calls, within the budgets, their deadlines and the client timeout. For the
+/// connection's thread.
 final class StreamGuard extends Http2FrameListenerDecorator {
     private static final Logger LOG = LoggerFactory.getLogger(StreamGuard.class);
 
-    // The objects of Netty and gRPC, and the free bytes for input and output.
+    // The objects of a call, and the free bytes for input and output.
     static final int CALL_BYTES = (3 << 10) + 2 * Allowance.FREE_BYTES;
-
     // Time for a client to close its side of a call that the server has ended.
     private static final int LINGER_SECONDS = 1;
-
-    // Time for the status of a rejected call, which may follow a pause.
-    private static final int STATUS_SECONDS = 5;
+    // Later deadlines get no timer, whose arithmetic would overflow.
+    private static final long TIMEOUT_NANOS_MAX = CallHeaders.NO_TIMEOUT / 2;
 
     private final Http2ConnectionHandler http2;
     private final ChannelHandlerContext context;
+    private final GrpcConnection connection;
     private final GrpcPort.Limits limits;
     private final LazyCalls calls;
-    private final Map<Integer, StreamUsage> streams = new HashMap<>();
+    private final IntObjectMap<StreamUsage> streams = new IntObjectHashMap<>();
     private final StreamWriter writer;
     private final ReceiveWindows windows;
 
     private StreamGuard(
-            Http2ConnectionHandler http2, ChannelHandlerContext context, GrpcPort.Limits limits, LazyCalls calls) {
-        super(http2.decoder().frameListener());
-        this.http2 = http2;
+            ChannelHandlerContext context,
+            GrpcConnection connection,
+            StreamWriter writer,
+            GrpcPort.Limits limits,
+            LazyCalls calls) {
+        super(((Http2ConnectionHandler) context.handler()).decoder().frameListener());
+        this.http2 = (Http2ConnectionHandler) context.handler();
         this.context = context;
+        this.connection = connection;
         this.limits = limits;
         this.calls = calls;
-        this.writer = new StreamWriter(http2, context);
+        this.writer = writer;
         this.windows = new ReceiveWindows(http2, context);
     }
 
-    /// @param context of gRPC's HTTP/2 handler, which has read nothing yet
-    static StreamGuard install(ChannelHandlerContext context, GrpcPort.Limits limits, LazyCalls calls) {
-        Http2ConnectionHandler http2 = (Http2ConnectionHandler) context.handler();
-        StreamGuard guard = new StreamGuard(http2, context, limits, calls);
-        http2.decoder().frameListener(guard);
-        http2.connection().addListener(guard.new Endings());
+    /// @param context of the HTTP/2 handler, which has read nothing yet
+    static StreamGuard install(
+            ChannelHandlerContext context,
+            GrpcConnection connection,
+            StreamWriter writer,
+            GrpcPort.Limits limits,
+            LazyCalls calls) {
+        StreamGuard guard = new StreamGuard(context, connection, writer, limits, calls);
+        guard.http2.decoder().frameListener(guard);
+        guard.http2.connection().addListener(guard.new Endings());
         if (limits.requests().waits()) {
             guard.windows.openConnection();
         }
@@ -72,30 +78,6 @@ final class StreamGuard extends Http2FrameListenerDecorator {
 
     ReceiveWindows windows() {
         return windows;
-    }
-
-    /// The intake of the newest stream.
-    MessageIntake intake() {
-        return Objects.requireNonNull(streams.get(newestStream())).intake();
-    }
-
-    /// Runs a task on the connection's thread: at once, if this is that thread.
-    void run(Runnable task) {
-        if (context.executor().inEventLoop()) {
-            task.run();
-        } else {
-            writer.schedule(task);
-        }
-    }
-
-    /// The ID of the stream that the client has opened last. gRPC starts a call while it reads the headers.
-    int newestStream() {
-        return http2.connection().remote().lastStreamCreated();
-    }
-
-    /// Tells who serves the call of the newest stream.
-    void started(Calls.Working call) {
-        Objects.requireNonNull(streams.get(newestStream())).servedBy(call);
     }
 
     /// Whether a stream is an open call.
@@ -116,18 +98,15 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             boolean last)
             throws Http2Exception {
         if (!streams.containsKey(id)) {
-            Calls.Kind kind = calls(id).kind(headers.path());
-            boolean unary = kind.unary();
-            if (!enter(kind.mayWait())) {
-                throw rejected(id, overBudget(unary, limits.callBytes()));
-            }
-            StreamUsage usage = new StreamUsage(http2.connection(), id, unary, limits, this);
-            streams.put(id, usage);
-            if (!usage.admit(headers)) {
-                throw rejected(id, overBudget(unary, limits.bodyBytes()));
+            try {
+                start(id, headers);
+            } catch (RuntimeException e) {
+                throw failed(id, e);
             }
         }
-        super.onHeadersRead(ctx, id, headers, dependency, weight, exclusive, padding, last);
+        if (last) {
+            var _ = onDataRead(ctx, id, Unpooled.EMPTY_BUFFER, 0, true);
+        }
     }
 
     @Override
@@ -137,41 +116,20 @@ final class StreamGuard extends Http2FrameListenerDecorator {
         if (usage == null) {
             throw Http2Exception.streamError(id, Http2Error.REFUSED_STREAM, "the call was rejected");
         }
-        if (!usage.isRefused()) {
-            usage.scan(data);
-            if (usage.longestMessage() > limits.messageBytes()) {
-                usage.refuse(Refusal.tooLarge(usage.longestMessage(), limits.messageBytes()));
-            } else {
-                usage.intake().received(data.readableBytes(), last);
-                usage.count(data);
-                if (!usage.isRefused() && !usage.isCovered()) {
-                    usage.refuse(overBudget(usage.isUnary(), limits.bodyBytes()));
-                }
-            }
-        }
-        if (usage.isRefused()) {
-            // gRPC sends the status after the responses so far. A reset would overtake both.
-            return data.readableBytes() + padding;
-        }
-        // A slice of one byte would keep the whole read buffer in memory. EncodedRequest keeps a copy's array.
-        ByteBuf copy = usage.intake().coversFrame() ? FrameAllocator.copyOfArriving(data) : Unpooled.copiedBuffer(data);
         try {
-            return super.onDataRead(ctx, id, copy, padding, last);
-        } finally {
-            copy.release();
-            if (streams.containsKey(id)) {
-                usage.releaseReadFrames(last);
-            }
+            usage.receive(data, last);
+        } catch (RuntimeException e) {
+            throw failed(id, e);
         }
+        return padding;
     }
 
     @Override
-    public void onWindowUpdateRead(ChannelHandlerContext ctx, int id, int increment) throws Http2Exception {
+    public void onWindowUpdateRead(ChannelHandlerContext ctx, int id, int increment) {
         StreamUsage usage = streams.get(id);
         if (usage != null) {
             usage.granted(increment);
         }
-        super.onWindowUpdateRead(ctx, id, increment);
     }
 
     /// Rejects the calls that are held back, and gives the arriving ones more time. A proxy with small buffers sends
@@ -188,31 +146,53 @@ final class StreamGuard extends Http2FrameListenerDecorator {
         return true;
     }
 
-    /// Resets a rejected stream unless it ends soon. Its status may wait behind responses that nobody reads.
-    void resetSoon(int id) {
-        Runnable reset = () -> {
-            if (streams.containsKey(id)) {
-                http2.onError(context, false, Http2Exception.streamError(id, Http2Error.INTERNAL_ERROR, "rejected"));
-            }
-        };
-        var _ = context.executor().schedule(reset, STATUS_SECONDS, TimeUnit.SECONDS);
-    }
-
     /// Resets the streams of slow clients. Call once per client timeout.
     void resetSlowStreams() {
-        Map.copyOf(streams).forEach((id, usage) -> {
-            if (!streams.containsKey(id)) {
-                return;
-            }
-            usage.releaseReadFrames(false);
-            if (usage.isTooSlow(limits)) {
+        for (StreamUsage usage : List.copyOf(streams.values())) {
+            if (has(usage.response().stream().id()) && usage.isTooSlow()) {
                 limits.onTimeout().run();
                 // etcd's clients resume a watch after INTERNAL_ERROR, but not after CANCEL.
-                Http2Error error =
-                        limits.policy().strict() || usage.isUnary() ? Http2Error.CANCEL : Http2Error.INTERNAL_ERROR;
-                http2.onError(context, false, Http2Exception.streamError(id, error, "client timeout"));
+                boolean cancels = limits.policy().strict() || usage.isUnary();
+                reset(usage.response(), cancels ? Http2Error.CANCEL : Http2Error.INTERNAL_ERROR);
             }
-        });
+        }
+    }
+
+    // etcd's clients resume a watch, and repeat a discovery request, only after UNAVAILABLE.
+    Refusal overBudget(boolean unary, Budget budget) {
+        return new Refusal(
+                unary && !limits.policy().strict() ? Code.RESOURCE_EXHAUSTED : Code.UNAVAILABLE, budget.refusal());
+    }
+
+    private void start(int id, Http2Headers headers) throws Http2Exception {
+        Http2Headers error = CallHeaders.protocolError(headers);
+        if (error != null) {
+            throw rejected(id, error);
+        }
+        Calls known = calls(id);
+        Calls.Target target = known.find(headers.path());
+        if (!enter(target.mayWait())) {
+            throw rejected(id, overBudget(target.unary(), limits.callBytes()));
+        }
+        StreamUsage usage = new StreamUsage(http2.connection(), id, target.unary(), limits, this);
+        streams.put(id, usage);
+        if (!usage.admit(headers)) {
+            throw rejected(id, overBudget(target.unary(), limits.bodyBytes()));
+        }
+        long timeout = CallHeaders.timeoutNanos(headers);
+        if (timeout < TIMEOUT_NANOS_MAX) {
+            CallResponse response = usage.response();
+            Runnable expire = () -> reset(response, Http2Error.CANCEL);
+            response.deadline(context.executor().schedule(expire, timeout, TimeUnit.NANOSECONDS));
+        }
+        known.start(target, headers, usage, connection);
+    }
+
+    // The call ends at once, although the frame may wait for the socket.
+    private void reset(CallResponse response, Http2Error error) {
+        response.end();
+        writer.reset(response.stream(), error);
+        context.channel().flush();
     }
 
     // Streams and locks may stay for ever, so they must leave room for short calls.
@@ -230,22 +210,21 @@ final class StreamGuard extends Http2FrameListenerDecorator {
         }
     }
 
-    // etcd's clients resume a watch, and repeat a discovery request, only after UNAVAILABLE.
-    private Refusal overBudget(boolean unary, Budget budget) {
-        return new Refusal(
-                unary && !limits.policy().strict() ? Code.RESOURCE_EXHAUSTED : Code.UNAVAILABLE, budget.refusal());
+    private Http2Exception rejected(int id, Refusal refusal) {
+        return rejected(id, CallHeaders.trailers(refusal, false));
     }
 
-    /// Sends the status of a call that gRPC has not seen. The exception resets the stream, without an error: with one,
-    /// gRPC's C library would report the reset instead of the status.
-    private Http2Exception rejected(int id, Refusal refusal) {
-        Http2Headers trailers = new DefaultHttp2Headers()
-                .status("200")
-                .add("content-type", "application/grpc")
-                .addInt("grpc-status", refusal.code().number())
-                .add("grpc-message", refusal.text());
-        var _ = http2.encoder().writeHeaders(context, id, trailers, 0, true, context.newPromise());
+    /// Responds to a call that has not started. The exception resets the stream, without an error: with one, gRPC's C
+    /// library would report the reset instead of the status.
+    private Http2Exception rejected(int id, Http2Headers response) {
+        var _ = writer.writeHeaders(http2.connection().stream(id), response, true);
         return Http2Exception.streamError(id, Http2Error.NO_ERROR, "the call was rejected");
+    }
+
+    // Netty would close the connection, with all other calls.
+    private static Http2Exception failed(int id, RuntimeException fault) {
+        LOG.error("a gRPC call has failed", fault);
+        return Http2Exception.streamError(id, Http2Error.INTERNAL_ERROR, "the call has failed");
     }
 
     private final class Endings extends Http2ConnectionAdapter {
@@ -257,25 +236,20 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             }
         }
 
-        // After a ping has timed out, gRPC resets the streams without a flush, and waits for those frames to be sent.
-        @Override
-        public void onGoAwaySent(int lastStreamId, long errorCode, ByteBuf debugData) {
-            context.executor().execute(() -> context.channel().flush());
-        }
-
         @Override
         public void onStreamClosed(Http2Stream stream) {
             StreamUsage usage = streams.remove(stream.id());
             if (usage != null) {
-                usage.close();
                 limits.callBytes().leave(CALL_BYTES);
+                usage.close();
             }
         }
 
         private void closeIfOpen(int id) {
-            if (http2.connection().stream(id) != null) {
-                var _ = http2.resetStream(context, id, Http2Error.NO_ERROR.code(), context.newPromise());
-                context.flush();
+            Http2Stream stream = http2.connection().stream(id);
+            if (stream != null) {
+                writer.reset(stream, Http2Error.NO_ERROR);
+                context.channel().flush();
             }
         }
     }

@@ -10,43 +10,47 @@ import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
-import java.util.ArrayDeque;
 import java.util.Map;
-import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/// The input that one HTTP/2 stream holds in memory, and its progress. For the connection's thread.
+/// The input that one HTTP/2 stream holds in memory until its call takes it, and its progress. For the connection's
+/// thread.
 final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
-    // The objects around each header and each frame. A client chooses how small they are.
-    private static final int OVERHEAD_BYTES = 128;
+    private static final int HEADER_OVERHEAD_BYTES = 64;
+    private static final Refusal TRUNCATED = new Refusal(Code.INTERNAL, "unexpected EOF");
+    private static final Refusal SECOND_MESSAGE =
+            new Refusal(Code.INTERNAL, "cardinality violation: this method takes only one message");
 
     private final Http2Connection connection;
     private final Http2Stream stream;
     private final boolean unary;
+    private final GrpcPort.Limits limits;
     private final Allowance input;
     private final StreamGuard guard;
+    private final CallResponse response;
     private final MessageIntake intake;
     private final FrameScanner messages;
-    private final ProgressCheck progress = new ProgressCheck();
-    private final Queue<Frames> unread = new ArrayDeque<>(1);
+    private final ArrivedFrames frames = new ArrivedFrames();
+    private @Nullable ProgressCheck progress;
     private long headerBytes;
-    private long frameBytes;
-    private long incompleteBytes;
-    private long boundary;
+    // The bytes for which the client has not got its window back.
+    private long heldBytes;
+    private long delivered;
     private long granted;
     private Calls.@Nullable Working call;
-    private boolean refused;
-
-    /// Frames that gRPC drops when it has read up to `end`.
-    private record Frames(long end, long bytes) {}
+    private boolean ended;
+    private boolean delivering;
+    private boolean discarding;
 
     /// @param unary whether the request is complete only when the client ends it
     StreamUsage(Http2Connection connection, int id, boolean unary, GrpcPort.Limits limits, StreamGuard guard) {
         this.connection = connection;
         this.stream = connection.stream(id);
         this.unary = unary;
+        this.limits = limits;
         this.input = new Allowance(limits.bodyBytes());
         this.guard = guard;
+        this.response = new CallResponse(guard.writer(), stream);
         this.intake = new MessageIntake(this, limits, unary);
         this.messages = intake.messages();
     }
@@ -55,38 +59,68 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
         return intake;
     }
 
+    CallResponse response() {
+        return response;
+    }
+
+    Calls.@Nullable Working call() {
+        return call;
+    }
+
+    long headerBytes() {
+        return headerBytes;
+    }
+
+    boolean isUnary() {
+        return unary;
+    }
+
     /// Counts the headers until the stream ends; false if they exceed the budget.
     boolean admit(Http2Headers headers) {
         for (Map.Entry<CharSequence, CharSequence> header : headers) {
-            headerBytes += header.getKey().length() + header.getValue().length() + OVERHEAD_BYTES / 2;
+            headerBytes += header.getKey().length() + header.getValue().length() + HEADER_OVERHEAD_BYTES;
         }
-        return isCovered();
-    }
-
-    /// Whether the budget has room for the input that is on the heap.
-    boolean isCovered() {
         return input.cover(heapBytes());
     }
 
-    /// Finds the messages in a DATA frame.
-    void scan(ByteBuf data) {
-        boundary = messages.boundary();
-        messages.scan(data);
+    /// Gives the messages to a call, and asks for the first one.
+    void servedBy(Calls.Working working) {
+        call = working;
+        intake.request();
     }
 
-    /// Counts the frame that was scanned last, until gRPC has read every message in it.
-    void count(ByteBuf data) {
-        long bytes = OVERHEAD_BYTES + (intake.coversFrame() ? 0L : data.readableBytes());
-        frameBytes += bytes;
-        if (!messages.isWithinFrame()) {
-            unread.add(new Frames(messages.boundary(), incompleteBytes + bytes));
-            incompleteBytes = 0;
-        } else if (messages.boundary() > boundary) {
-            unread.add(new Frames(messages.boundary(), incompleteBytes));
-            incompleteBytes = bytes;
-        } else {
-            incompleteBytes += bytes;
+    /// Takes a DATA frame.
+    ///
+    /// @param last whether it ends the request
+    void receive(ByteBuf data, boolean last) {
+        heldBytes += data.readableBytes();
+        if (!discarding) {
+            scan(data, last);
         }
+        if (!discarding) {
+            frames.add(data, intake.coversFrame());
+            ended = last;
+            if (!input.cover(heapBytes())) {
+                refuse(guard.overBudget(unary, limits.bodyBytes()));
+            }
+        }
+        deliver();
+    }
+
+    @Override
+    public void deliver() {
+        if (delivering) {
+            return;
+        }
+        delivering = true;
+        try {
+            if (call != null) {
+                deliverTo(call);
+            }
+        } finally {
+            delivering = false;
+        }
+        release();
     }
 
     @Override
@@ -97,7 +131,7 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
     @Override
     public void expect(int bytes) {
         if (guard.windows().expect(stream, bytes)) {
-            schedule(() -> {}); // flushes
+            guard.writer().flushSoon();
         }
     }
 
@@ -106,57 +140,21 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
         return guard.rejectHeldBack();
     }
 
-    @Override
-    public void resumed() {
-        if (stream.state() != Http2Stream.State.CLOSED) {
-            releaseReadFrames(!stream.state().remoteSideOpen());
-        }
-    }
-
-    void servedBy(Calls.Working working) {
-        call = working;
-    }
-
-    /// Ends the call with a status. One that nobody serves is ending already.
+    /// Ends the call with a status, after its responses so far. One that nobody serves is ending already.
     @Override
     public void refuse(Refusal refusal) {
-        if (!refused && intake.hasArrival()) {
-            // gRPC keeps the frames until the stream ends, but they count no longer.
-            guard.resetSoon(stream.id());
-        }
-        refused = true;
-        intake.close();
+        discard();
         if (call != null) {
             call.refuse(refusal);
         }
     }
 
-    /// Whether further input is discarded.
-    boolean isRefused() {
-        return refused;
-    }
-
-    boolean isUnary() {
-        return unary;
-    }
-
-    long longestMessage() {
-        return messages.longest();
-    }
-
-    /// @param last whether the client has just ended its request
-    void releaseReadFrames(boolean last) {
-        // gRPC keeps a unary message until the client ends the request.
-        if (!unary || last) {
-            long read = messages.scanned() - unreadBytes();
-            while (!unread.isEmpty() && unread.element().end() <= read) {
-                frameBytes -= unread.remove().bytes();
-            }
-        }
-        long surplus = input.held() - heapBytes();
-        if (surplus > 0) {
-            input.shrink(surplus);
-        }
+    /// Drops the input so far, and all that follows.
+    void discard() {
+        discarding = true;
+        frames.clear();
+        intake.close();
+        release();
     }
 
     /// Records that the client has enlarged this stream's window.
@@ -165,7 +163,7 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
     }
 
     /// Whether the client has neither completed its message nor read the response since the previous call.
-    boolean isTooSlow(GrpcPort.Limits limits) {
+    boolean isTooSlow() {
         Http2RemoteFlowController output = connection.remote().flowController();
         long sent = output.initialWindowSize() + granted - output.windowSize(stream);
         Awaiting awaiting = awaitsClient(limits.policy().strict()) ? intake.awaited() : Awaiting.NOTHING;
@@ -177,33 +175,82 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
         boolean writing = mustRead && output.hasFlowControlled(stream);
         long steps = messages.completed() + intake.admitted();
         boolean patient = !limits.policy().strict() && !isHalfFull(limits.responseBytes());
+        if (progress == null) {
+            progress = new ProgressCheck();
+        }
         return progress.isTooSlow(
                 new Sample(awaiting, steps, messages.scanned(), writing, sent), limits.timeout(), patient);
     }
 
     @Override
     public void close() {
-        intake.close();
+        discard();
         input.close();
+        response.streamClosed();
+    }
+
+    private void scan(ByteBuf data, boolean last) {
+        messages.scan(data);
+        if (messages.longest() > limits.messageBytes()) {
+            refuse(Refusal.tooLarge(messages.longest(), limits.messageBytes()));
+        } else if (unary && messages.completed() + (messages.isWithinFrame() ? 1 : 0) > 1) {
+            refuse(SECOND_MESSAGE);
+        } else {
+            intake.received(data.readableBytes(), last);
+        }
+    }
+
+    private void deliverTo(Calls.Working working) {
+        while (!discarding && wantsMessage() && (ended || !unary)) {
+            ArrivedFrames.Message message = frames.poll();
+            if (message == null) {
+                if (ended && !frames.isEmpty()) {
+                    refuse(TRUNCATED);
+                }
+                break;
+            }
+            delivered++;
+            working.onMessage(message);
+        }
+        if (!discarding && ended && frames.isEmpty()) {
+            // Not discard(), because the last message may still wait for its memory.
+            discarding = true;
+            working.onHalfClose();
+        }
+    }
+
+    private boolean wantsMessage() {
+        return intake.admitted() > delivered;
+    }
+
+    // A message that the call waits for may be larger than the window.
+    private void release() {
+        long read = wantsMessage() ? heldBytes : heldBytes - frames.unreadBytes();
+        if (read > 0) {
+            heldBytes -= read;
+            if (guard.windows().consume(stream, Math.toIntExact(read))) {
+                guard.writer().flushSoon();
+            }
+        }
+        long surplus = input.held() - heapBytes();
+        if (surplus > 0) {
+            input.shrink(surplus);
+        }
     }
 
     private long heapBytes() {
-        return headerBytes + frameBytes + intake.heapBytes();
+        return headerBytes + frames.heapBytes() + intake.heapBytes();
     }
 
     // While the server has not read what arrived, the client may be waiting for its window.
     private boolean awaitsClient(boolean strict) {
         boolean incomplete = stream.state().remoteSideOpen() && (unary || messages.isWithinFrame());
-        // gRPC keeps a streaming call that its client has ended without a message.
+        // A streaming call stays open although its client has ended it without a message.
         boolean empty = (strict || unary) && messages.completed() == 0;
-        return (incomplete || empty) && (unreadBytes() == 0 || intake.awaitsClient());
+        return (incomplete || empty) && (heldBytes == 0 || intake.awaitsClient());
     }
 
     private static boolean isHalfFull(Budget budget) {
         return budget.used() > budget.most() / 2;
-    }
-
-    private int unreadBytes() {
-        return connection.local().flowController().unconsumedBytes(stream);
     }
 }

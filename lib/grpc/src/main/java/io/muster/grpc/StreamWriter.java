@@ -1,33 +1,47 @@
 package io.muster.grpc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Writes the messages of one connection's streaming calls, many at once. gRPC's library would take a buffer, a
-/// command and a promise for each message, which costs several times as much as everything else about a watch event.
+/// Writes the responses of one connection. Unless a method says otherwise, it is for the connection's thread, and
+/// its caller flushes.
 final class StreamWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(StreamWriter.class);
+
     // What the slices of all streams may have waiting for the socket or for a window.
     private static final int SLICE_BYTES = 256 << 10;
 
     private final Http2ConnectionHandler http2;
     private final ChannelHandlerContext context;
+    private final Runnable runTurns = this::runTurns;
 
     // For the connection's thread.
     private long pendingBytes;
+    private long responses;
+    private List<Runnable> spareTurns = new ArrayList<>();
     // Guarded by this.
     private List<Runnable> turns = new ArrayList<>();
 
-    StreamWriter(Http2ConnectionHandler http2, ChannelHandlerContext context) {
-        this.http2 = http2;
+    /// @param context of the HTTP/2 handler
+    StreamWriter(ChannelHandlerContext context) {
+        this.http2 = (Http2ConnectionHandler) context.handler();
         this.context = context;
     }
 
@@ -40,22 +54,63 @@ final class StreamWriter {
             }
         }
         try {
-            context.executor().execute(this::runTurns);
+            context.executor().execute(runTurns);
         } catch (RejectedExecutionException e) {
             // The server has stopped.
         }
     }
 
-    /// Whether a stream is open and its response headers are not written yet. For a task of [#schedule].
-    boolean awaitsHeaders(int id) {
-        Http2Stream stream = http2.connection().stream(id);
-        return stream != null && !stream.isHeadersSent() && !stream.isResetSent();
+    /// Runs a task on the connection's thread: at once, if this is that thread. For any thread.
+    void run(Runnable task) {
+        if (context.executor().inEventLoop()) {
+            task.run();
+        } else {
+            schedule(task);
+        }
     }
 
-    /// Writes messages, and the gRPC prefix of each. For a task of [#schedule].
+    void flushSoon() {
+        schedule(() -> {});
+    }
+
+    /// Writes the headers or trailers of an open stream.
+    ChannelFuture writeHeaders(Http2Stream stream, Http2Headers headers, boolean last) {
+        responses++;
+        return http2.encoder().writeHeaders(context, stream.id(), headers, 0, last, context.newPromise());
+    }
+
+    ChannelFuture writeData(Http2Stream stream, ByteBuf data, boolean last) {
+        responses++;
+        return http2.encoder().writeData(context, stream.id(), data, 0, last, context.newPromise());
+    }
+
+    /// Resets a stream, unless it is closed.
+    void reset(Http2Stream stream, Http2Error error) {
+        if (stream.state() != Http2Stream.State.CLOSED) {
+            var _ = http2.resetStream(context, stream.id(), error.code(), context.newPromise());
+        }
+    }
+
+    /// Encodes a message straight into its frame.
+    void write(Http2Stream stream, MessageLite message) {
+        int size = message.getSerializedSize();
+        ByteBuf data = buffer(SliceSender.PREFIX_BYTES + size).writeByte(0).writeInt(size);
+        try {
+            CodedOutputStream out = data.hasArray()
+                    ? CodedOutputStream.newInstance(data.array(), data.arrayOffset() + data.writerIndex(), size)
+                    : CodedOutputStream.newInstance(data.internalNioBuffer(data.writerIndex(), size));
+            message.writeTo(out);
+            out.checkNoSpaceLeft();
+        } catch (IOException e) {
+            throw new AssertionError("a message is larger than its computed size", e);
+        }
+        write(stream, data.writerIndex(SliceSender.PREFIX_BYTES + size), () -> {});
+    }
+
+    /// Writes messages in one frame, and the gRPC prefix of each.
     ///
     /// @param done runs when the socket has accepted them, or the stream has ended
-    void write(int id, List<ByteString> messages, Runnable done) {
+    void write(Http2Stream stream, List<ByteString> messages, Runnable done) {
         int bytes = 0;
         for (ByteString message : messages) {
             bytes += SliceSender.PREFIX_BYTES + message.size();
@@ -65,37 +120,33 @@ final class StreamWriter {
         for (ByteString message : messages) {
             message.copyTo(free.put((byte) 0).putInt(message.size()));
         }
-        write(id, data.writerIndex(bytes), done);
+        write(stream, data.writerIndex(bytes), done);
     }
 
     /// Like the other `write`, for any bytes of a message.
-    void write(int id, ByteBuf data, Runnable done) {
+    void write(Http2Stream stream, ByteBuf data, Runnable done) {
         int bytes = data.readableBytes();
         pendingBytes += bytes;
-        var _ = http2.encoder()
-                .writeData(context, id, data, 0, false, context.newPromise())
-                .addListener(_ -> {
-                    pendingBytes -= bytes;
-                    done.run();
-                });
+        var _ = writeData(stream, data, false).addListener(_ -> {
+            pendingBytes -= bytes;
+            done.run();
+        });
     }
 
     ByteBuf buffer(int bytes) {
-        return context.alloc().ioBuffer(bytes);
+        return context.alloc().buffer(bytes);
     }
 
     /// Whether a stream can take more data.
-    boolean isOpen(int id) {
-        Http2Stream stream = http2.connection().stream(id);
-        return stream != null && stream.state().localSideOpen() && !stream.isResetSent();
+    static boolean isOpen(Http2Stream stream) {
+        return stream.state().localSideOpen() && !stream.isResetSent();
     }
 
     /// How many bytes of an open stream would soon leave this process.
-    long room(int id) {
+    long room(Http2Stream stream) {
         Http2Connection connection = http2.connection();
         Http2RemoteFlowController windows = connection.remote().flowController();
-        int window =
-                Math.min(windows.windowSize(connection.stream(id)), windows.windowSize(connection.connectionStream()));
+        int window = Math.min(windows.windowSize(stream), windows.windowSize(connection.connectionStream()));
         // Streams that stall must not slow down the others of their connection.
         long share = context.channel().isWritable() ? Math.max(SLICE_BYTES - pendingBytes, SLICE_BYTES / 4) : 0;
         return Math.min(window, share);
@@ -106,13 +157,26 @@ final class StreamWriter {
         return pendingBytes;
     }
 
+    /// The number of writes of headers or data so far.
+    long responses() {
+        return responses;
+    }
+
     private void runTurns() {
         List<Runnable> due;
         synchronized (this) {
             due = turns;
-            turns = new ArrayList<>();
+            turns = spareTurns;
         }
-        due.forEach(Runnable::run);
+        for (int i = 0; i < due.size(); i++) {
+            try {
+                due.get(i).run();
+            } catch (RuntimeException e) {
+                LOG.error("a gRPC call has failed", e);
+            }
+        }
+        due.clear();
+        spareTurns = due;
         context.channel().flush();
     }
 }

@@ -1,8 +1,9 @@
 /// gRPC on a port that Jetty serves: the same address, connections and limits as HTTP/1.1.
 ///
-/// Jetty accepts, decrypts and counts a connection (`GrpcPort`). gRPC's server, which is built on Netty, sees it as one
-/// of its own (`EndPointChannel`). Other modules see messages, futures and refusals here (`Services`), and neither
-/// gRPC's library nor Netty.
+/// Jetty accepts, decrypts and counts a connection (`GrpcPort`). Netty sees it as one of its own (`EndPointChannel`),
+/// and speaks HTTP/2 on it (`Http2Codec`). gRPC adds headers (`CallHeaders`), a prefix per message (`ArrivedFrames`)
+// and
+/// rules for pings (`KeepAlive`). Other modules see messages, futures and refusals here (`Services`), but not Netty.
 ///
 /// "The connection's thread" is whichever thread runs its `SharedLoop` at that moment.
 ///

@@ -18,14 +18,20 @@ import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2Headers;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.UnaryOperator;
 
 /// An HTTP/2 client that sends exactly the frames that a test names, and never enlarges a window.
 final class FrameClient implements AutoCloseable {
@@ -35,7 +41,12 @@ final class FrameClient implements AutoCloseable {
     private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
     private final Map<Integer, String> statuses = new HashMap<>();
     private final Map<Integer, Http2Error> resets = new HashMap<>();
+    private final Map<Integer, Http2Headers> trailers = new HashMap<>();
+    private final Queue<GoAway> goAways = new ArrayDeque<>();
+    private final Queue<byte[]> pings = new ArrayDeque<>();
     private int lastStream = -1;
+
+    record GoAway(int lastStream, Http2Error error, String text) {}
 
     FrameClient(InetSocketAddress server) throws IOException {
         socket.setReceiveBufferSize(TestPort.SOCKET_BYTES);
@@ -61,17 +72,22 @@ final class FrameClient implements AutoCloseable {
 
     /// Queues the headers of a call, and returns its stream.
     int open(Method<?, ?> method) throws Http2Exception {
+        return open(method, UnaryOperator.identity());
+    }
+
+    /// The same with other headers than the usual ones.
+    int open(Method<?, ?> method, UnaryOperator<Http2Headers> change) throws Http2Exception {
         lastStream += 2;
         ByteBuf block = Unpooled.buffer();
         encoder.encodeHeaders(
                 lastStream,
-                new DefaultHttp2Headers()
+                change.apply(new DefaultHttp2Headers(false)
                         .method("POST")
                         .scheme("http")
                         .path("/" + method.name())
                         .authority("localhost")
                         .add("content-type", "application/grpc")
-                        .add("te", "trailers"),
+                        .add("te", "trailers")),
                 block);
         frame(HEADERS, Http2Flags.END_HEADERS, lastStream, ByteBufUtil.getBytes(block));
         return lastStream;
@@ -116,6 +132,29 @@ final class FrameClient implements AutoCloseable {
         return resets.get(stream);
     }
 
+    /// The headers that have brought a call's [#outcome].
+    Http2Headers trailers(int stream) {
+        return Objects.requireNonNull(trailers.get(stream));
+    }
+
+    /// Sends what is queued, and reads until the next GOAWAY.
+    GoAway goAway() throws IOException, Http2Exception {
+        flush();
+        while (goAways.isEmpty()) {
+            read();
+        }
+        return goAways.remove();
+    }
+
+    /// Reads until the server's next ping, and queues the response.
+    void acknowledgePing() throws IOException, Http2Exception {
+        flush();
+        while (pings.isEmpty()) {
+            read();
+        }
+        frame(Http2FrameTypes.PING, Http2Flags.ACK, 0, pings.remove());
+    }
+
     boolean isReset(int stream) {
         return resets.containsKey(stream);
     }
@@ -124,14 +163,21 @@ final class FrameClient implements AutoCloseable {
     void read() throws IOException, Http2Exception {
         DataInputStream input = new DataInputStream(socket.getInputStream());
         int lengthAndType = input.readInt();
-        input.skipNBytes(1);
+        int flags = input.readUnsignedByte();
         int stream = input.readInt();
         ByteBuf payload = Unpooled.wrappedBuffer(input.readNBytes(lengthAndType >>> 8));
         if ((byte) lengthAndType == RST_STREAM) {
             resets.putIfAbsent(stream, Http2Error.valueOf(payload.readInt()));
+        } else if ((byte) lengthAndType == Http2FrameTypes.GO_AWAY) {
+            goAways.add(
+                    new GoAway(payload.readInt(), Http2Error.valueOf(payload.readInt()), payload.toString(US_ASCII)));
+        } else if ((byte) lengthAndType == Http2FrameTypes.PING && flags != Http2Flags.ACK) {
+            pings.add(ByteBufUtil.getBytes(payload));
         } else if ((byte) lengthAndType == HEADERS) {
-            Integer status = decoder.decodeHeaders(stream, payload).getInt("grpc-status");
+            Http2Headers headers = decoder.decodeHeaders(stream, payload);
+            Integer status = headers.getInt("grpc-status");
             if (status != null) {
+                trailers.put(stream, headers);
                 statuses.put(stream, Status.fromCodeValue(status).getCode().name());
             }
         }

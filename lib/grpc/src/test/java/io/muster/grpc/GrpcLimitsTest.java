@@ -238,7 +238,7 @@ class GrpcLimitsTest {
             client.data(nested, groups, true);
 
             assertEquals("RESOURCE_EXHAUSTED", client.outcome(oversized));
-            assertEquals("CANCEL", client.outcome(twice));
+            assertEquals("INTERNAL", client.outcome(twice));
             assertEquals("INVALID_ARGUMENT", client.outcome(nested));
             assertEquals("OK", echo(client, 1));
         });

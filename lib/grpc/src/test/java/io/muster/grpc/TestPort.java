@@ -142,6 +142,10 @@ final class TestPort implements AutoCloseable {
         return limits;
     }
 
+    void drain() {
+        grpc.drain();
+    }
+
     Served nextStream() throws InterruptedException {
         return poll(streams);
     }
