@@ -55,7 +55,7 @@ final class EngineTransport implements Transport {
         if (vote.holdsBack(to, message) || (asksForVote && !mayStand.test(message)) || responses.isRedundant(message)) {
             return;
         }
-        appends.sent(to, message, outbox.send(to, MessageWriter.encode(message)));
+        appends.sent(to, message, outbox.send(to, MessageWriter.encode(message, outbox::frameToSend)));
     }
 
     /// Passes a received message to the meter.

@@ -19,6 +19,7 @@ import io.muster.storage.LogPosition;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /// The encoder of the engine's messages as frames. A frame does not contain its sender, because the link
 /// knows it.
@@ -29,12 +30,18 @@ final class MessageWriter {
     // A request carries at least one entry, and as many more as fit. The follower acknowledges these, and
     // the engine then sends the rest.
     private static final int ENTRY_BYTES_MAX = 4 << 20;
+    private static final int HEAD_BYTES = 6;
 
     private MessageWriter() {}
 
     static ByteBuffer encode(RaftMessage message) {
+        return encode(message, Outbox::newFrame);
+    }
+
+    /// @param frames gives the frame for an append request
+    static ByteBuffer encode(RaftMessage message, IntFunction<ByteBuffer> frames) {
         return switch (message) {
-            case AppendEntriesRequest request -> encodeAppend(request);
+            case AppendEntriesRequest request -> encodeAppend(request, frames);
             case AppendEntriesSuccessResponse response ->
                 frame(MessageKind.APPENDED, response, 24)
                         .putLong(response.getLastLogIndex())
@@ -80,7 +87,7 @@ final class MessageWriter {
         };
     }
 
-    private static ByteBuffer encodeAppend(AppendEntriesRequest request) {
+    private static ByteBuffer encodeAppend(AppendEntriesRequest request, IntFunction<ByteBuffer> frames) {
         List<LogEntry> entries = request.getLogEntries();
         int size = 0;
         int count = 0;
@@ -92,14 +99,15 @@ final class MessageWriter {
             size += next;
             count++;
         }
-        ByteBuffer frame = frame(MessageKind.APPEND, request, 40 + size)
+        ByteBuffer frame = headed(frames.apply(HEAD_BYTES + 40 + size), MessageKind.APPEND, request)
                 .putInt(request.getPreviousLogTerm())
                 .putLong(request.getPreviousLogIndex())
                 .putLong(request.getCommitIndex())
                 .putLong(request.getQuerySequenceNumber())
                 .putLong(request.getFlowControlSequenceNumber())
                 .putInt(count);
-        for (LogEntry entry : entries.subList(0, count)) {
+        for (int i = 0; i < count; i++) {
+            LogEntry entry = entries.get(i);
             byte[] operation = operationOf(entry);
             frame.putInt(entry.getTerm()).putInt(operation.length).put(operation);
         }
@@ -161,7 +169,11 @@ final class MessageWriter {
     }
 
     private static ByteBuffer frame(byte kind, RaftMessage message, int size) {
-        return Outbox.newFrame(6 + size).put(FrameKind.MESSAGE).put(kind).putInt(message.getTerm());
+        return headed(Outbox.newFrame(HEAD_BYTES + size), kind, message);
+    }
+
+    private static ByteBuffer headed(ByteBuffer frame, byte kind, RaftMessage message) {
+        return frame.put(FrameKind.MESSAGE).put(kind).putInt(message.getTerm());
     }
 
     private static byte[] operationOf(LogEntry entry) {

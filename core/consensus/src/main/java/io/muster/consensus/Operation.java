@@ -67,7 +67,14 @@ public sealed interface Operation permits Operation.NewTerm, Operation.Batch, Gr
         /// @param origin the member whose clients wait for the outcome
         /// @param number the number of the batch on that member
         public static Batch of(long origin, long number, List<Command> commands) {
-            return new Batch(headed(origin, number, EntryCodec.encodeBatch(HEADER, commands)), commands);
+            byte[] encoded = headed(origin, number, EntryCodec.encodeBatch(HEADER, commands));
+            for (Command command : commands) {
+                // Decoding gives it a part of these bytes. Otherwise it would be encoded once more.
+                if (command instanceof Command.V3) {
+                    return new Batch(encoded, null);
+                }
+            }
+            return new Batch(encoded, commands);
         }
 
         /// A batch that another member has encoded. It is decoded at once, because a fault while it is

@@ -9,6 +9,11 @@ public interface Outbox {
         return ByteBuffer.allocate(4 + size).putInt(size);
     }
 
+    /// Like [#newFrame], for a frame that this thread sends before it asks for another. It may reuse memory.
+    default ByteBuffer frameToSend(int size) {
+        return newFrame(size);
+    }
+
     /// Sends a frame. Returns false when it was certainly not sent. Never blocks.
     boolean send(long to, ByteBuffer frame);
 

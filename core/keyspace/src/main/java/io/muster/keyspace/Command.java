@@ -1,5 +1,7 @@
 package io.muster.keyspace;
 
+import io.muster.common.bytes.ByteSlice;
+import io.muster.common.bytes.Encodable;
 import io.muster.common.cluster.Feature;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
@@ -13,7 +15,6 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.RepairGrant;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -164,21 +165,19 @@ public sealed interface Command
     }
 
     /// A command of the v3 API, which has its own store. It changes nothing in this one.
-    @SuppressWarnings("ArrayRecordComponent") // a copy would slow every write
-    record V3(byte[] encoded) implements Command {
+    record V3(Encodable content) implements Command {
+        public V3(byte[] encoded) {
+            this(new ByteSlice(encoded));
+        }
+
+        /// A copy of the content.
+        public byte[] encoded() {
+            return content.toByteArray();
+        }
+
         @Override
         public int clusterVersion() {
             return Feature.V3_API.version();
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof V3 command && Arrays.equals(encoded, command.encoded);
-        }
-
-        @Override
-        public int hashCode() {
-            return Arrays.hashCode(encoded);
         }
     }
 

@@ -8,6 +8,7 @@ import io.muster.grpc.v3.AlarmMember;
 import io.muster.grpc.v3.AlarmRequest;
 import io.muster.grpc.v3.AlarmResponse;
 import io.muster.grpc.v3.AlarmType;
+import io.muster.mvcc.api.EventDetail;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.Revision;
 import io.muster.mvcc.api.V3Error;
@@ -39,6 +40,7 @@ final class EntryApplier {
     private final Set<Integer> incomplete = new LinkedHashSet<>(0);
     private int commands;
     private final List<Revision> revisions = new ArrayList<>();
+    private final boolean withPrevKv;
     private long freeEventBytes;
     private long puts;
     private Totals totals;
@@ -46,12 +48,13 @@ final class EntryApplier {
     private Alarms alarms;
     private AuthState auth;
 
-    EntryApplier(StoredState state, EntryChanges changes, Instant time, EntryRules rules, boolean withEvents) {
+    EntryApplier(StoredState state, EntryChanges changes, Instant time, EntryRules rules, EventDetail events) {
         this.changes = changes;
         this.time = time;
         this.rules = rules;
         this.responses = new EntryResponses(rules);
-        this.freeEventBytes = withEvents ? MAX_EVENT_BYTES : 0;
+        this.freeEventBytes = events == EventDetail.NONE ? 0 : MAX_EVENT_BYTES;
+        this.withPrevKv = events == EventDetail.PREVIOUS;
         this.totals = state.totals();
         this.leaseBytes = state.leaseBytes();
         this.alarms = rules.dropsUntypedAlarms() ? state.alarms().typed() : state.alarms();
@@ -72,7 +75,7 @@ final class EntryApplier {
         if (error != null) {
             return error.result();
         }
-        var writer = new KeyWriter(changes.tables(), totals, changes::spill, freeEventBytes);
+        var writer = new KeyWriter(changes.tables(), totals, changes::spill, freeEventBytes, withPrevKv);
         Result<Message> result =
                 run(isOfEtcd ? ResponseTrimmer.trim(command) : command, writer).map(response -> response);
         boolean succeeded = result instanceof Result.Ok;
@@ -91,7 +94,7 @@ final class EntryApplier {
             incomplete.add(position);
         }
         if (!writer.events().isEmpty()) {
-            revisions.add(new Revision(totals.revision(), writer.events()));
+            revisions.add(new Revision(totals.revision(), writer.events(), withPrevKv));
         }
         return result;
     }

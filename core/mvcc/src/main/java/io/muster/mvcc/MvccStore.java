@@ -6,6 +6,7 @@ import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
+import io.muster.mvcc.api.EventDetail;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.Backend;
@@ -72,15 +73,15 @@ public final class MvccStore {
 
     /// Applies a log entry by [EntryRules#FIRST].
     public Applied apply(long raftIndex, Instant time, List<V3Command> commands) {
-        return apply(raftIndex, time, commands, EntryRules.FIRST, true);
+        return apply(raftIndex, time, commands, EntryRules.FIRST, EventDetail.PREVIOUS);
     }
 
     /// Applies the commands of a log entry, and writes their changes and the index together.
     ///
     /// @param time the entry's timestamp
-    /// @param withEvents whether anybody wants [Applied#revisions], which need the previous values
-    public Applied apply(long raftIndex, Instant time, List<V3Command> commands, EntryRules rules, boolean withEvents) {
-        return apply(raftIndex, time, commands, rules, withEvents, 0, () -> {});
+    /// @param events what [Applied#revisions] must have
+    public Applied apply(long raftIndex, Instant time, List<V3Command> commands, EntryRules rules, EventDetail events) {
+        return apply(raftIndex, time, commands, rules, events, 0, () -> {});
     }
 
     /// Applies a log entry that begins with [#continueAt]. A crash leaves both or neither.
@@ -91,7 +92,7 @@ public final class MvccStore {
             Instant time,
             List<V3Command> commands,
             EntryRules rules,
-            boolean withEvents,
+            EventDetail events,
             long leastRevision,
             Runnable progress) {
         StoredState after = beginEntry();
@@ -102,7 +103,7 @@ public final class MvccStore {
                     new EntryChanges(EntryProgress.reporting(tables, progress), undo, maxUnwrittenBytes),
                     time,
                     rules,
-                    withEvents);
+                    events);
             List<Result<Message>> results = new ArrayList<>(commands.size());
             for (V3Command command : commands) {
                 results.add(entry.apply(command));

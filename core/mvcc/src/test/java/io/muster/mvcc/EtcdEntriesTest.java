@@ -28,6 +28,7 @@ import io.muster.grpc.v3.AuthRoleGrantPermissionRequest;
 import io.muster.grpc.v3.AuthRoleRevokePermissionRequest;
 import io.muster.grpc.v3.KeyValue;
 import io.muster.grpc.v3.Permission;
+import io.muster.mvcc.api.EventDetail;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -186,7 +187,12 @@ class EtcdEntriesTest {
 
     private boolean allowsAt(int clusterVersion, V3Command.Builder command) {
         var rules = new EntryRules(clusterVersion, false);
-        return secured.apply(secured.appliedIndex() + 1, Instant.EPOCH, List.of(command.build()), rules, true)
+        return secured.apply(
+                                secured.appliedIndex() + 1,
+                                Instant.EPOCH,
+                                List.of(command.build()),
+                                rules,
+                                EventDetail.PREVIOUS)
                         .results()
                         .getFirst()
                 instanceof Result.Ok;

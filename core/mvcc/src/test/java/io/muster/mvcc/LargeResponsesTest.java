@@ -19,6 +19,7 @@ import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeRequest.SortOrder;
 import io.muster.grpc.v3.RangeRequest.SortTarget;
 import io.muster.grpc.v3.RangeResponse;
+import io.muster.mvcc.api.EventDetail;
 import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.Parts;
 import io.muster.mvcc.api.ResponseMemory;
@@ -166,7 +167,7 @@ class LargeResponsesTest {
         Applied expected = filled().store.apply(index, Instant.EPOCH, commands);
         assertEquals(Set.of(2, 3), expected.incomplete());
 
-        Applied applied = driver.store.apply(index, Instant.EPOCH, commands, OMITTING, false);
+        Applied applied = driver.store.apply(index, Instant.EPOCH, commands, OMITTING, EventDetail.NONE);
         assertEquals(Set.of(1, 2, 3), applied.incomplete());
         try (MvccView view = driver.store.view()) {
             driver.purge();
@@ -182,8 +183,8 @@ class LargeResponsesTest {
     void responseOfAWriteHasNoLimitAtClusterVersion4() {
         driver.fill("big", 33, "x".repeat(1 << 20));
         V3Command delete = command(delete("big", "bih").setPrevKv(true)).build();
-        Applied applied =
-                driver.store.apply(driver.store.appliedIndex() + 1, Instant.EPOCH, List.of(delete), OMITTING, false);
+        Applied applied = driver.store.apply(
+                driver.store.appliedIndex() + 1, Instant.EPOCH, List.of(delete), OMITTING, EventDetail.NONE);
         var response = (DeleteRangeResponse) ok(applied.results().getFirst());
         assertEquals(33, response.getDeleted());
         assertTrue(driver.read(view -> view.complete(delete, response).size()) > 33 << 20);

@@ -22,6 +22,7 @@ import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeRequest.SortOrder;
 import io.muster.grpc.v3.RangeRequest.SortTarget;
 import io.muster.grpc.v3.RangeResponse;
+import io.muster.mvcc.api.EventDetail;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.Table;
@@ -32,6 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Counts what requests read and write.
@@ -52,16 +54,16 @@ class StoreCostTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void previousValuesAreReadOnlyForEvents(boolean withEvents) {
+    @EnumSource
+    void previousValuesAreReadOnlyWhenWanted(EventDetail events) {
         driver.apply(put("old", "1"));
         var restarted = new MvccStore(backend);
         backend.reset();
         var commands = List.of(KvRequests.command(put("old", "2")).build());
         Applied applied =
-                restarted.apply(restarted.appliedIndex() + 1, Instant.EPOCH, commands, EntryRules.FIRST, withEvents);
-        assertEquals(withEvents ? 1 : 0, applied.revisions().size());
-        assertEquals(withEvents ? 2 : 1, backend.gets);
+                restarted.apply(restarted.appliedIndex() + 1, Instant.EPOCH, commands, EntryRules.FIRST, events);
+        assertEquals(events == EventDetail.NONE ? 0 : 1, applied.revisions().size());
+        assertEquals(events == EventDetail.PREVIOUS ? 2 : 1, backend.gets);
     }
 
     @Test

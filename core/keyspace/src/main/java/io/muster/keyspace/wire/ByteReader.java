@@ -1,5 +1,6 @@
 package io.muster.keyspace.wire;
 
+import io.muster.common.bytes.ByteSlice;
 import io.muster.common.bytes.Utf8;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -105,6 +106,13 @@ final class ByteReader {
         }
         at += size;
         return Arrays.copyOfRange(bytes, at - size, at);
+    }
+
+    /// Like [#bytes], without a copy. Only for a reader of an array.
+    ByteSlice slice() {
+        int size = size();
+        at += size;
+        return new ByteSlice(bytes, at - size, size);
     }
 
     /// Makes [#value] return empty strings.

@@ -85,7 +85,7 @@ final class CommandCodec {
                 MemberCodec.writeAll(out, c.members());
                 AccessCodec.write(out, c.access());
             }
-            case Command.V3 c -> out.octet(V3).lastBytes(c.encoded());
+            case Command.V3 c -> out.octet(V3).lastBytes(c.content());
             case Command.BumpIndex _ -> out.octet(BUMP_INDEX);
             case Command.SetVersions c -> ClusterCodec.writeVersions(out.octet(SET_VERSIONS), c.supported());
             case Command.BeginRepair c -> ClusterCodec.writeGrant(out.octet(BEGIN_REPAIR), c.grant());
@@ -132,7 +132,7 @@ final class CommandCodec {
                 List<Long> learners = in.list(ByteReader::number);
                 yield new Command.Adopt(MemberCodec.readAll(in).withLearners(learners), AccessCodec.read(in));
             }
-            case V3 -> new Command.V3(in.bytes());
+            case V3 -> new Command.V3(in.slice());
             case BUMP_INDEX -> new Command.BumpIndex();
             case SET_VERSIONS -> new Command.SetVersions(ClusterCodec.readVersions(in));
             case BEGIN_REPAIR -> new Command.BeginRepair(ClusterCodec.readGrant(in));

@@ -1,6 +1,7 @@
 package io.muster.keyspace.wire;
 
 import io.muster.common.bytes.ByteWriter;
+import io.muster.common.bytes.Encodable;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.membership.ClusterRecord;
 import java.util.List;
@@ -57,7 +58,7 @@ public final class EntryCodec {
                 .finish();
     }
 
-    /// Reads the bytes of [#encodeBatch].
+    /// Reads the bytes of [#encodeBatch]. The v3 commands share them.
     ///
     /// @param start the start of the batch
     /// @throws MalformedBytesException when the bytes are not a batch
@@ -82,8 +83,8 @@ public final class EntryCodec {
     private static int expectedBytes(int start, List<Command> commands) {
         long bytes = start + 1L + ByteWriter.sizeOfNumber(commands.size());
         for (Command command : commands) {
-            bytes += command instanceof Command.V3(byte[] encoded)
-                    ? 1L + ByteWriter.sizeOfNumber(encoded.length) + encoded.length
+            bytes += command instanceof Command.V3(Encodable content)
+                    ? 1L + ByteWriter.sizeOfNumber(content.size()) + content.size()
                     : USUAL_COMMAND_BYTES;
         }
         return Math.toIntExact(bytes);

@@ -95,7 +95,7 @@ public final class ReplicatedV3 implements V3Log {
                     V3Failures.noSpace(obstacle).result());
         }
         return setup.keyspace()
-                .propose(new Command.V3(command.toByteArray()), adds)
+                .propose(new Command.V3(new ProposedCommand(command)), adds)
                 .thenCompose(ReplicatedV3::resultOf);
     }
 

@@ -21,6 +21,7 @@ import io.muster.member.v3.V3Waiters;
 import io.muster.member.v3.V3Written;
 import io.muster.mvcc.Applied;
 import io.muster.mvcc.MvccState;
+import io.muster.mvcc.api.EventDetail;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.DiskFullException;
@@ -280,7 +281,7 @@ final class V3Applier {
         long start = setup.machine().scheduler().nanoTime();
         Applied applied;
         try {
-            applied = data.apply(entry, wantsEvents(), clock::progressed);
+            applied = data.apply(entry, wantedEvents(), clock::progressed);
         } finally {
             clock.entryEnded();
         }
@@ -314,13 +315,13 @@ final class V3Applier {
         }
     }
 
-    private boolean wantsEvents() {
+    private EventDetail wantedEvents() {
+        EventDetail most = EventDetail.NONE;
         for (V3Log.Listener listener : listeners) {
-            if (listener.wantsEvents()) {
-                return true;
-            }
+            EventDetail wanted = listener.wantedEvents();
+            most = wanted.compareTo(most) > 0 ? wanted : most;
         }
-        return false;
+        return most;
     }
 
     private V3Jobs.Job loading(Snapshot snapshot) {

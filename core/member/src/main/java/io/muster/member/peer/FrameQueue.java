@@ -32,8 +32,8 @@ final class FrameQueue {
         } else if (bytes > Math.min(BYTES_MAX, BYTES_OF_ALL / Math.max(1, peers.getAsInt()))) {
             return false;
         }
-        (order == Wire.Order.LAST ? behind : ahead).add(frame);
         bytes += frame.remaining() + OVERHEAD;
+        (order == Wire.Order.LAST ? behind : ahead).add(ReusedFrame.keep(frame));
         return true;
     }
 

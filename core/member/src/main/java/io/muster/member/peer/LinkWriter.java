@@ -31,18 +31,21 @@ final class LinkWriter implements Wire {
 
     @Override
     public synchronized boolean send(ByteBuffer frame, Order order) {
-        boolean idle = begun && waiting.isEmpty();
-        if (closed || !waiting.add(frame, order)) {
-            return false;
+        if (closed || !begun || !waiting.isEmpty()) {
+            return !closed && waiting.add(frame, order);
         }
         try {
-            if (idle && !writeQueue()) {
-                selector.wakeup();
-            }
+            var _ = channel.write(frame);
+            acknowledgements.sent(System.nanoTime());
             return true;
         } catch (IOException e) {
-            selector.wakeup();
             return false;
+        } finally {
+            // Nothing may overtake the rest of a frame. After a failure, the link's thread meets it too.
+            boolean unwritten = frame.hasRemaining() && waiting.add(frame, Order.BARRIER);
+            if (unwritten || !channel.isSent()) {
+                selector.wakeup();
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.muster.member.peer;
 
+import io.muster.consensus.Outbox;
 import io.muster.keyspace.membership.MemberInfo;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -14,6 +15,11 @@ public interface PeerLinks extends AutoCloseable {
     ///
     /// @param also members that are to be removed but are still in the Raft group
     void follow(Set<Long> also);
+
+    /// See [Outbox#frameToSend].
+    default ByteBuffer frameToSend(int size) {
+        return Outbox.newFrame(size);
+    }
 
     /// Sends a frame of `Outbox.newFrame`. Returns false when it was certainly not sent.
     boolean send(long to, ByteBuffer frame);

@@ -93,6 +93,11 @@ public final class SocketLinks implements PeerLinks {
     }
 
     @Override
+    public ByteBuffer frameToSend(int size) {
+        return ReusedFrame.take(size);
+    }
+
+    @Override
     public boolean send(long to, ByteBuffer frame) {
         return send(to, frame, false);
     }

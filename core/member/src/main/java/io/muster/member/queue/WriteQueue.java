@@ -434,7 +434,7 @@ public final class WriteQueue {
                     Command.RevokeCertificates _,
                     Command.ChangeClients _,
                     Command.Adopt _ -> 256;
-            case Command.V3 c -> c.encoded().length;
+            case Command.V3 c -> c.content().size();
             case Command.AsOf c -> sizeOf(c.command());
         };
     }

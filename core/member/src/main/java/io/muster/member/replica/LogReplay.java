@@ -11,6 +11,7 @@ import io.muster.member.v3.V3Data;
 import io.muster.member.v3.V3Entry;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;
+import io.muster.mvcc.api.EventDetail;
 import java.io.IOException;
 import java.util.List;
 
@@ -41,7 +42,7 @@ public final class LogReplay {
                     entry.time(),
                     commands.subList(0, count),
                     entry.rules(),
-                    false,
+                    EventDetail.NONE,
                     entry.leastRevision(),
                     () -> {});
             commands = commands.subList(count, commands.size());

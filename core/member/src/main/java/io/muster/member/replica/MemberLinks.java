@@ -141,6 +141,12 @@ public final class MemberLinks implements Outbox {
     }
 
     @Override
+    public ByteBuffer frameToSend(int size) {
+        PeerLinks open = links;
+        return open == null ? Outbox.newFrame(size) : open.frameToSend(size);
+    }
+
+    @Override
     public boolean send(long to, ByteBuffer frame) {
         PeerLinks open = links;
         return open != null

@@ -122,7 +122,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     /// Proposes a v3 command at cluster version 3. One that adds no data is also accepted while memory or disk space is
     /// short, because the store gets smaller only by deletes and compaction.
     public CompletableFuture<CommandOutcome> propose(Command.V3 command, boolean adds) {
-        return propose(command, adds, command.encoded().length > WriteQueue.EXCLUSIVE_BYTES ? MEMORY_TRIES : 0);
+        return propose(command, adds, command.content().size() > WriteQueue.EXCLUSIVE_BYTES ? MEMORY_TRIES : 0);
     }
 
     // The copies of other very large writes fill the heap only for a moment.

@@ -2,6 +2,7 @@ package io.muster.member.v3;
 
 import io.muster.keyspace.wire.V3Dump;
 import io.muster.keyspace.wire.V3Mark;
+import io.muster.mvcc.api.EventDetail;
 import io.muster.storage.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +19,7 @@ public final class StoredV3 implements AutoCloseable {
     }
 
     public void apply(V3Entry entry) {
-        data().apply(entry, false, () -> {});
+        data().apply(entry, EventDetail.NONE, () -> {});
     }
 
     /// The store after the log's last entry, until [#close].

@@ -2,6 +2,7 @@ package io.muster.member.v3;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import io.muster.common.bytes.ByteSlice;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.RangeRequest;
@@ -14,6 +15,7 @@ import io.muster.mvcc.Applied;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;
+import io.muster.mvcc.api.EventDetail;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.BackendClosedException;
@@ -191,19 +193,13 @@ public final class V3Data implements AutoCloseable {
     ///
     /// @param progress runs now and then while a large entry advances
     /// @throws UnusableDataDir when the store is not at the previous entry
-    public Applied apply(V3Entry entry, boolean withEvents, Runnable progress) {
+    public Applied apply(V3Entry entry, EventDetail events, Runnable progress) {
         if (has(entry)) {
             return NOTHING;
         }
         requireAt(entry.previous());
         return store.apply(
-                entry.index(),
-                entry.time(),
-                commands(entry),
-                entry.rules(),
-                withEvents,
-                entry.leastRevision(),
-                progress);
+                entry.index(), entry.time(), commands(entry), entry.rules(), events, entry.leastRevision(), progress);
     }
 
     public static List<V3Command> commands(V3Entry entry) {
@@ -312,8 +308,9 @@ public final class V3Data implements AutoCloseable {
     // A fault here would stop every member, so the store gets a command without a kind, which it rejects.
     private static V3Command parse(Command.V3 command) {
         try {
-            CodedInputStream in =
-                    UnsafeByteOperations.unsafeWrap(command.encoded()).newCodedInput();
+            ByteSlice bytes = command.content().slice();
+            CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes.array(), bytes.offset(), bytes.size())
+                    .newCodedInput();
             in.enableAliasing(true);
             V3Command shared = V3Command.parseFrom(in);
             in.checkLastTagWas(0);

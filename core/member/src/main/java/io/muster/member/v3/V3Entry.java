@@ -1,5 +1,6 @@
 package io.muster.member.v3;
 
+import io.muster.common.bytes.ByteSlice;
 import io.muster.keyspace.Command;
 import io.muster.mvcc.EntryRules;
 import java.time.Instant;
@@ -28,10 +29,13 @@ public record V3Entry(
 
     /// Roughly its size on the heap.
     public long weight() {
-        long weight = OVERHEAD;
+        long own = 0;
+        long shared = 0;
         for (Command.V3 command : commands) {
-            weight += OVERHEAD + command.encoded().length;
+            own += command.content().size();
+            // The whole log entry, which may have v2 commands too.
+            shared = command.content() instanceof ByteSlice slice ? slice.array().length : shared;
         }
-        return weight;
+        return OVERHEAD * (1L + commands.size()) + Math.max(own, shared);
     }
 }

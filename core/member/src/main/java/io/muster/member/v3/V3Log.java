@@ -9,6 +9,7 @@ import io.muster.grpc.v3.RangeResponse;
 import io.muster.keyspace.access.Access;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccView;
+import io.muster.mvcc.api.EventDetail;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.Revision;
 import io.muster.mvcc.backend.DamagedStoreException;
@@ -28,9 +29,9 @@ public interface V3Log {
         /// Called after [V3Log#state] and new views include the entry, and before its proposer gets the results.
         void applied(List<Revision> revisions, MvccState state);
 
-        /// If no listener wants them when an entry starts, [#applied] gets no revisions for it.
-        default boolean wantsEvents() {
-            return true;
+        /// [#applied] gets the most that any listener wants when the entry starts.
+        default EventDetail wantedEvents() {
+            return EventDetail.PREVIOUS;
         }
 
         /// The store was replaced by a later one from a snapshot, without a call of [#applied] for the difference.

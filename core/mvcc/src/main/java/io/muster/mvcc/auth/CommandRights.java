@@ -3,6 +3,7 @@ package io.muster.mvcc.auth;
 import io.muster.grpc.log.LeaseCommand;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.AlarmRequest;
+import io.muster.grpc.v3.Compare;
 import io.muster.grpc.v3.DeleteRangeRequest;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.RangeRequest;
@@ -11,6 +12,7 @@ import io.muster.grpc.v3.TxnRequest;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.backend.TableReader;
 import io.muster.mvcc.lease.Leases;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -38,10 +40,21 @@ final class CommandRights {
 
     // As in etcd, both branches count, whichever would run.
     private boolean allow(TxnRequest txn) {
-        return txn.getCompareList().stream()
-                        .allMatch(compare -> keys.mayRead(KeyRange.of(compare.getKey(), compare.getRangeEnd())))
-                && txn.getSuccessList().stream().allMatch(this::allow)
-                && txn.getFailureList().stream().allMatch(this::allow);
+        for (Compare compare : txn.getCompareList()) {
+            if (!keys.mayRead(KeyRange.of(compare.getKey(), compare.getRangeEnd()))) {
+                return false;
+            }
+        }
+        return allow(txn.getSuccessList()) && allow(txn.getFailureList());
+    }
+
+    private boolean allow(List<RequestOp> ops) {
+        for (RequestOp op : ops) {
+            if (!allow(op)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private boolean allow(RequestOp op) {

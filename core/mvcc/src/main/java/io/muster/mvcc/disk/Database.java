@@ -50,6 +50,7 @@ final class Database implements Backend {
     /// A failed flush stops all writes, including the deletions that would free space.
     private static final long IDLE_FLUSH_FREE_BYTES = 256 << 20;
 
+    private final BatchBytes batches = new BatchBytes(this::familyId);
     private final Path directory;
     private final RocksDB db;
     private final RocksSettings settings;
@@ -143,7 +144,7 @@ final class Database implements Backend {
         tombstones.values().forEach(runs -> runs.beforeWrite(mutations));
         try {
             guard.run(() -> {
-                try (WriteBatch batch = new WriteBatch(BatchBytes.of(mutations, this::familyId))) {
+                try (WriteBatch batch = batches.toBatch(mutations)) {
                     db.write(settings.write, batch);
                 }
             });

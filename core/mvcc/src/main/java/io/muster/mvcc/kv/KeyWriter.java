@@ -29,6 +29,7 @@ public final class KeyWriter {
     private final Runnable spill;
     private final long revision;
     private final long maxEventBytes;
+    private final boolean withPrevKv;
     private final List<Event> events = new ArrayList<>();
     private Keys keys;
     private long eventBytes;
@@ -40,11 +41,13 @@ public final class KeyWriter {
     ///
     /// @param spill may write the overlay's changes and clear it; runs after each change, while no cursor is open
     /// @param maxEventBytes beyond this size, events are not collected
-    public KeyWriter(Overlay tables, Totals totals, Runnable spill, long maxEventBytes) {
+    /// @param withPrevKv whether the events get `prev_kv`
+    public KeyWriter(Overlay tables, Totals totals, Runnable spill, long maxEventBytes, boolean withPrevKv) {
         this.tables = tables;
         this.spill = spill;
         this.revision = totals.revision() + 1;
         this.maxEventBytes = maxEventBytes;
+        this.withPrevKv = withPrevKv;
         this.keys = new Keys(tables, totals);
     }
 
@@ -178,7 +181,7 @@ public final class KeyWriter {
         keys = new Keys(tables, write(tables, keys.totals(), change, value));
         eventBytes += change.eventBytes();
         if (eventBytes <= maxEventBytes) {
-            events.add(keys.event(change, true));
+            events.add(keys.event(change, withPrevKv));
         } else {
             events.clear();
         }

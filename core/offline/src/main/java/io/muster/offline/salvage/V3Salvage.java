@@ -9,6 +9,7 @@ import io.muster.member.v3.V3Disk;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.StoreRescue;
+import io.muster.mvcc.api.EventDetail;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.DamagedStoreException;
@@ -163,7 +164,8 @@ final class V3Salvage {
                 store.continueAt(entry.leastRevision());
                 List<V3Command> commands =
                         entry.commands().stream().map(LoggedWrites::parse).toList();
-                List<Result<Message>> results = store.apply(entry.index(), entry.time(), commands, entry.rules(), false)
+                List<Result<Message>> results = store.apply(
+                                entry.index(), entry.time(), commands, entry.rules(), EventDetail.NONE)
                         .results();
                 for (int i = 0; i < commands.size(); i++) {
                     outcomes.accept(commands.get(i), results.get(i));

@@ -66,7 +66,7 @@ public final class ByteWriter {
 
     /// An unsigned number.
     public ByteWriter number(long value) {
-        room(10);
+        room(sizeOfNumber(value));
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
             bytes[size++] = (byte) (rest | 0x80);
@@ -85,19 +85,19 @@ public final class ByteWriter {
     }
 
     public ByteWriter bytes(byte[] encoded) {
-        return bytes(encoded, SPARE);
+        number(encoded.length);
+        room(encoded.length);
+        System.arraycopy(encoded, 0, bytes, size, encoded.length);
+        size += encoded.length;
+        return this;
     }
 
     /// Like [#bytes], for bytes that usually end the data, so that [#finish] needs no copy.
-    public ByteWriter lastBytes(byte[] encoded) {
-        return bytes(encoded, 0);
-    }
-
-    private ByteWriter bytes(byte[] encoded, int spare) {
-        number(encoded.length);
-        room(encoded.length, spare);
-        System.arraycopy(encoded, 0, bytes, size, encoded.length);
-        size += encoded.length;
+    public ByteWriter lastBytes(Encodable content) {
+        number(content.size());
+        room(content.size(), 0);
+        content.copyTo(bytes, size);
+        size += content.size();
         return this;
     }
 

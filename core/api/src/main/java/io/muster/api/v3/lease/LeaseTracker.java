@@ -6,6 +6,7 @@ import io.muster.keyspace.condition.JobStatus;
 import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccView;
+import io.muster.mvcc.api.EventDetail;
 import io.muster.mvcc.api.Revision;
 import io.muster.mvcc.backend.BackendClosedException;
 import io.muster.mvcc.backend.DamagedStoreException;
@@ -45,8 +46,8 @@ final class LeaseTracker implements V3Log.Listener {
     }
 
     @Override
-    public boolean wantsEvents() {
-        return false;
+    public EventDetail wantedEvents() {
+        return EventDetail.NONE;
     }
 
     @Override

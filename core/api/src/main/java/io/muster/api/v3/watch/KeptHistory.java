@@ -4,6 +4,7 @@ import io.muster.api.v3.call.SharedView;
 import io.muster.api.v3.call.V3Context;
 import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccState;
+import io.muster.mvcc.api.EventDetail;
 import io.muster.mvcc.api.Revision;
 import java.time.Duration;
 import java.util.List;
@@ -56,8 +57,8 @@ final class KeptHistory implements V3Log.Listener {
     }
 
     @Override
-    public boolean wantsEvents() {
-        return false;
+    public EventDetail wantedEvents() {
+        return EventDetail.NONE;
     }
 
     @Override

@@ -36,6 +36,7 @@ final class LiveEvents {
 
     private final V3Context context;
     private final WatchUsage usage;
+    private final Runnable wantPrevKv;
 
     /// The synced watches, and those that have begun to lag but are in no pass yet.
     private final InterestSet<V3Watch> watches;
@@ -55,7 +56,9 @@ final class LiveEvents {
         /// The number of watches that they are for.
         long audience;
 
-        /// False if there are too many.
+        boolean lacksPrevKv;
+
+        /// False if there are too many, or the revision was applied before a watch asked for `prev_kv`.
         boolean add(Revision next, InterestSet<V3Watch> watches) {
             for (Event event : next.events()) {
                 watches.match(event.getKv().getKey(), event.getType() == Event.EventType.DELETE, group -> {
@@ -63,8 +66,9 @@ final class LiveEvents {
                     audience += found.isEmpty() ? group.members().size() : 0;
                     found.add(event);
                     count++;
+                    lacksPrevKv |= group.interest().prevKv() && !next.withPrevKv();
                 });
-                if (count > MAX_MATCHES) {
+                if (count > MAX_MATCHES || lacksPrevKv) {
                     return false;
                 }
             }
@@ -72,7 +76,9 @@ final class LiveEvents {
         }
     }
 
-    LiveEvents(V3Context context, WatchUsage usage) {
+    /// @param wantPrevKv makes later revisions have `prev_kv`
+    LiveEvents(V3Context context, WatchUsage usage, Runnable wantPrevKv) {
+        this.wantPrevKv = wantPrevKv;
         this.context = context;
         this.usage = usage;
         this.watches = new InterestSet<>(context.scheduler()::random);
@@ -85,6 +91,9 @@ final class LiveEvents {
 
     /// Syncs a new watch; false if it needs the store for that.
     boolean join(V3Watch watch) {
+        if (watch.interest.prevKv()) {
+            wantPrevKv.run();
+        }
         if (watch.next > revision) {
             watches.add(watch.interest, watch);
             return true;

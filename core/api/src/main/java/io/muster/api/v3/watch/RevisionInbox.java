@@ -3,6 +3,7 @@ package io.muster.api.v3.watch;
 import io.muster.grpc.v3.Event;
 import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccState;
+import io.muster.mvcc.api.EventDetail;
 import io.muster.mvcc.api.Revision;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ final class RevisionInbox implements V3Log.Listener {
     private List<Revision> waiting = new ArrayList<>();
     private long bytes;
     private long upTo;
-    private boolean wanted;
+    private EventDetail wanted = EventDetail.NONE;
     private boolean woken;
 
     /// @param wake has the loop call [#take]
@@ -46,7 +47,7 @@ final class RevisionInbox implements V3Log.Listener {
     @Override
     public synchronized void applied(List<Revision> revisions, MvccState state) {
         upTo = state.revision();
-        if (!wanted) {
+        if (wanted == EventDetail.NONE) {
             return;
         }
         if (bytes > maxBytes) {
@@ -64,7 +65,7 @@ final class RevisionInbox implements V3Log.Listener {
     }
 
     @Override
-    public synchronized boolean wantsEvents() {
+    public synchronized EventDetail wantedEvents() {
         return wanted;
     }
 
@@ -75,7 +76,16 @@ final class RevisionInbox implements V3Log.Listener {
 
     /// Sets whether there are any streams. Without them, writes do not wake the loop.
     synchronized void want(boolean revisions) {
-        wanted = revisions;
+        if (revisions == (wanted == EventDetail.NONE)) {
+            wanted = revisions ? EventDetail.CURRENT : EventDetail.NONE;
+        }
+    }
+
+    /// Asks for `prev_kv`, until there are no streams.
+    synchronized void wantPrevKv() {
+        if (wanted == EventDetail.CURRENT) {
+            wanted = EventDetail.PREVIOUS;
+        }
     }
 
     synchronized Batch take() {

@@ -42,7 +42,7 @@ final class WatchLoop implements Executor {
                 new WatchUsage(heapBytes, context.settings().maxRequestBytes(), context.memory(), context.meters());
         this.inbox = new RevisionInbox(usage.maxQueuedBytes, () -> execute(this::dispatch));
         this.kept = new KeptHistory(context, () -> usage.streams.get() > 0);
-        this.live = new LiveEvents(context, usage);
+        this.live = new LiveEvents(context, usage, inbox::wantPrevKv);
         this.history = new HistoryPasses(context, this);
         // etcd waits two to three election timeouts. The least lease TTL is one and a half, rounded up.
         this.leaderlessNanos = TimeUnit.SECONDS.toNanos(context.settings().minLeaseTtl()) * 3 / 2;
