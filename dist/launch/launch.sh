@@ -49,12 +49,13 @@ join() {
 }
 
 # Adds the libraries of gRPC and the v3 store. They come last, so an archive that was made without them still matches.
-# The servers' archive is made with them. Protobuf and Netty use Unsafe, of which the JVM would warn.
+# The servers' archive is made with them. Protobuf and Netty use Unsafe, of which the JVM would warn. Netty's search for
+# leaks would record a stack trace for one buffer in 128.
 add_v3() {
     for jar in "$home"/lib/grpc/*.jar "$home"/lib/rocksdb/*.jar; do
         class_path=$class_path$jar:
     done
-    jvm_options="$jvm_options --sun-misc-unsafe-memory-access=allow"
+    jvm_options="$jvm_options --sun-misc-unsafe-memory-access=allow -Dio.netty.leakDetection.level=disabled"
 }
 
 # Adds Conscrypt, which is in no archive and so must come after add_v3. A server loads it only if it listens with TLS.

@@ -34,6 +34,8 @@ final class AbsentVoter {
 
     /// Removes the absent voter, for every use outside the engine.
     static List<RaftEndpoint> without(Collection<RaftEndpoint> members) {
-        return members.stream().filter(member -> !member.equals(ABSENT)).toList();
+        List<RaftEndpoint> present = new ArrayList<>(members);
+        present.remove(ABSENT);
+        return present;
     }
 }

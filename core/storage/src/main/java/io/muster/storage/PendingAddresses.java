@@ -76,10 +76,12 @@ public record PendingAddresses(List<AddressChange> changes) {
 
     /// The new peer URLs of a member, if it has any.
     public Optional<List<String>> of(long id) {
-        return changes.stream()
-                .filter(change -> change.id() == id)
-                .map(AddressChange::to)
-                .findFirst();
+        for (AddressChange change : changes) {
+            if (change.id() == id) {
+                return Optional.of(change.to());
+            }
+        }
+        return Optional.empty();
     }
 
     /// The identity with the new peer URLs.

@@ -118,12 +118,10 @@ public final class HistoryWatch {
                 own.join(peer.claim(), peer.witnessed());
             }
         }
-        Set<Long> conflicting = claims().stream()
-                .filter(own::conflictsWith)
-                .map(HistoryClaim::member)
-                .collect(Collectors.toUnmodifiableSet());
-        for (HistoryClaim other : claims()) {
-            if (conflicting.contains(other.member()) && !foreign.contains(other.member())) {
+        Set<Long> conflicting = new HashSet<>();
+        for (Peer peer : peers.values()) {
+            HistoryClaim other = peer.claim();
+            if (own.conflictsWith(other) && conflicting.add(other.member()) && !foreign.contains(other.member())) {
                 LOG.error(
                         "member {} has {}, but this member has {}; they do not replicate to each other. Start the"
                                 + " member with the unwanted data again, with --join and an empty data directory",
@@ -132,8 +130,8 @@ public final class HistoryWatch {
                         own.claim().history().describe());
             }
         }
-        foreign = conflicting;
-        links.exclude(conflicting);
+        foreign = conflicting.isEmpty() ? Set.of() : Set.copyOf(conflicting);
+        links.exclude(foreign);
     }
 
     private boolean prefers(HistoryClaim other) {
@@ -155,6 +153,10 @@ public final class HistoryWatch {
     }
 
     private void stopIfOutnumbered() {
+        if (foreign.isEmpty()) {
+            var _ = outnumbered.lasts(false);
+            return;
+        }
         HistoryClaim self = own.claim();
         Set<Long> voters = engine.group().voters();
         List<HistoryClaim> others = claims().stream()
@@ -187,13 +189,7 @@ public final class HistoryWatch {
     // Members without the log do not vote, so a history in which most voters lack it cannot elect a leader.
     private void reportLostQuorum() {
         HistoryClaim self = own.claim();
-        Set<Long> voters = engine.group().voters();
-        long lacking = Stream.concat(Stream.of(self), claims().stream().filter(this::isUp))
-                .filter(claim ->
-                        claim.unused() && claim.history().id() == self.history().id())
-                .filter(claim -> voters.contains(claim.member()))
-                .count();
-        boolean lost = self.history().hasId() && engine.status().leaderId() == 0 && 2 * lacking > voters.size();
+        boolean lost = self.history().hasId() && engine.status().leaderId() == 0 && mostVotersLackLog(self);
         boolean confirmed = quorumLost.lasts(lost);
         if (confirmed && !reportedLostQuorum) {
             LOG.error(
@@ -204,6 +200,16 @@ public final class HistoryWatch {
                     self.history().describe());
         }
         reportedLostQuorum = confirmed;
+    }
+
+    private boolean mostVotersLackLog(HistoryClaim self) {
+        Set<Long> voters = engine.group().voters();
+        long lacking = Stream.concat(Stream.of(self), claims().stream().filter(this::isUp))
+                .filter(claim ->
+                        claim.unused() && claim.history().id() == self.history().id())
+                .filter(claim -> voters.contains(claim.member()))
+                .count();
+        return 2 * lacking > voters.size();
     }
 
     // Keeps the ID in the replicated state, which is also how an inherited history gets one.

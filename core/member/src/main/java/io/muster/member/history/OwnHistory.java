@@ -19,6 +19,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -148,10 +149,13 @@ public final class OwnHistory {
         ready = true;
         // The store is also empty while a large snapshot is loaded.
         if (!store.members().present().isEmpty()) {
-            started = store.members().present().values().stream()
-                    .filter(member -> !member.name().isEmpty())
-                    .map(MemberInfo::id)
-                    .toList();
+            List<Long> named = new ArrayList<>();
+            for (MemberInfo member : store.members().present().values()) {
+                if (!member.name().isEmpty()) {
+                    named.add(member.id());
+                }
+            }
+            started = named.equals(started) ? started : List.copyOf(named);
             // An earlier build has applied the first batch.
             inheritUnlessIdentified();
         }

@@ -27,6 +27,7 @@ import java.util.function.UnaryOperator;
 /// the members at the first start.
 public final class KnownMembers implements ClusterView {
     private final MemberIdentity identity;
+    private final List<MemberInfo> born;
     private final int supportedVersion;
     private final Store store;
     private final Supplier<Group> group;
@@ -67,6 +68,9 @@ public final class KnownMembers implements ClusterView {
         this.history = history;
         this.change = change;
         this.identity = identity;
+        this.born = identity.members().stream()
+                .map(member -> new MemberInfo(member.id(), "", member.peerUrls(), List.of()))
+                .toList();
         this.supportedVersion = supportedVersion;
         this.store = store;
         this.group = group;
@@ -97,9 +101,7 @@ public final class KnownMembers implements ClusterView {
     /// The members at this member's first start. They have no names, because a member without a name counts
     /// as not started.
     List<MemberInfo> born() {
-        return identity.members().stream()
-                .map(member -> new MemberInfo(member.id(), "", member.peerUrls(), List.of()))
-                .toList();
+        return born;
     }
 
     @Override

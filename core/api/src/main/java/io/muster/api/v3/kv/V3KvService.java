@@ -31,7 +31,6 @@ import io.muster.mvcc.kv.RequestCheck;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -198,10 +197,18 @@ public final class V3KvService implements V3Service {
 
     // Unlike in etcd, comparisons without any range are linearizable: the client has not asked for less.
     private static boolean isSerializable(TxnRequest request) {
-        Predicate<RequestOp> serializable = op -> op.getRequestRange().getSerializable();
         return request.getSuccessCount() + request.getFailureCount() > 0
-                && request.getSuccessList().stream().allMatch(serializable)
-                && request.getFailureList().stream().allMatch(serializable);
+                && areSerializable(request.getSuccessList())
+                && areSerializable(request.getFailureList());
+    }
+
+    private static boolean areSerializable(List<RequestOp> ops) {
+        for (RequestOp op : ops) {
+            if (!op.getRequestRange().getSerializable()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private CompletableFuture<Result<CompactionResponse>> compact(CompactionRequest request, V3Call call) {
