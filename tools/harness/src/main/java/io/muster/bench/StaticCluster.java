@@ -25,15 +25,23 @@ public final class StaticCluster implements AutoCloseable {
     private List<String> program;
     private final Path directory;
     private final @Nullable Path secrets;
+    private final @Nullable MutualTls mutual;
     private final int size;
     private final int firstPort;
     private final List<ServerProcess> members = new ArrayList<>();
     private final List<TcpRelay> relays = new ArrayList<>();
 
-    private StaticCluster(List<String> program, Path directory, @Nullable Path secrets, int size, Duration roundTrip) {
+    private StaticCluster(
+            List<String> program,
+            Path directory,
+            @Nullable Path secrets,
+            @Nullable MutualTls mutual,
+            int size,
+            Duration roundTrip) {
         this.program = program;
         this.directory = directory;
         this.secrets = secrets;
+        this.mutual = mutual;
         this.size = size;
         this.firstPort = Ports.free(3 * size);
         for (int i = 0; i < size && roundTrip.isPositive(); i++) {
@@ -58,14 +66,19 @@ public final class StaticCluster implements AutoCloseable {
 
     /// Starts a cluster with this round-trip time between its members.
     public static StaticCluster startDistant(List<String> program, Path directory, int size, Duration roundTrip) {
-        return awaited(new StaticCluster(program, directory, null, size, roundTrip));
+        return awaited(new StaticCluster(program, directory, null, null, size, roundTrip));
     }
 
     /// Starts a cluster with TLS between members, and with a TLS port for clients beside the plain one.
     ///
     /// @param secrets a directory with a self-signed `cert.pem` for 127.0.0.1, and its `key.pem`
     public static StaticCluster startSecured(List<String> program, Path directory, Path secrets, int size) {
-        return awaited(new StaticCluster(program, directory, secrets, size, Duration.ZERO));
+        return awaited(new StaticCluster(program, directory, secrets, null, size, Duration.ZERO));
+    }
+
+    /// Starts a cluster that has no plain port.
+    public static StaticCluster startMutual(List<String> program, Path directory, MutualTls tls, int size) {
+        return awaited(new StaticCluster(program, directory, null, tls, size, Duration.ZERO));
     }
 
     private static StaticCluster awaited(StaticCluster cluster) {
@@ -110,12 +123,15 @@ public final class StaticCluster implements AutoCloseable {
             command.addAll(List.of("--peer-cert-file", certificate, "--peer-key-file", key));
             command.addAll(List.of("--peer-trusted-ca-file", certificate, "--peer-client-cert-auth"));
         }
+        if (mutual != null) {
+            command.addAll(mutual.flags().apply(member));
+        }
         return ServerProcess.start("member" + member, directory, variables, command);
     }
 
     /// The client URL of a member.
     public String clientUrl(int member) {
-        return "http://127.0.0.1:" + (firstPort + 2 * member);
+        return (mutual == null ? "http" : "https") + "://127.0.0.1:" + (firstPort + 2 * member);
     }
 
     /// The client URL of a member with TLS, if it has one.
@@ -124,7 +140,7 @@ public final class StaticCluster implements AutoCloseable {
     }
 
     private String peerUrl(int member) {
-        return (secrets == null ? "http" : "https") + "://127.0.0.1:" + (firstPort + 2 * member + 1);
+        return (secrets == null && mutual == null ? "http" : "https") + "://127.0.0.1:" + (firstPort + 2 * member + 1);
     }
 
     private String advertisedPeerUrl(int member) {
@@ -137,7 +153,7 @@ public final class StaticCluster implements AutoCloseable {
 
     /// A client of one member.
     public V2Client client(int member) {
-        return new V2Client(clientUrl(member));
+        return mutual == null ? new V2Client(clientUrl(member)) : new V2Client(clientUrl(member), mutual.client());
     }
 
     /// A client of the leading member. Waits until there is one.

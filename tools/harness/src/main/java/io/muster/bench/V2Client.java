@@ -16,13 +16,20 @@ import java.time.Duration;
 /// A client of one server with the v2 API, or of the discovery server. It returns answers unchanged.
 ///
 /// @param base for instance `http://127.0.0.1:2379`
-public record V2Client(String base) {
-    private static final HttpClient HTTP = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(2))
-            .build();
+public record V2Client(String base, HttpClient http) {
+    private static final HttpClient HTTP = httpBuilder().build();
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration LIMIT = Duration.ofSeconds(10);
+
+    /// A client without a certificate.
+    public V2Client(String base) {
+        this(base, HTTP);
+    }
+
+    /// The settings of the default HTTP client, to which a caller can add TLS.
+    public static HttpClient.Builder httpBuilder() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(2));
+    }
 
     /// An answer.
     public record Reply(int status, String body) {
@@ -111,9 +118,9 @@ public record V2Client(String base) {
         return HttpRequest.newBuilder(URI.create(base + pathAndQuery)).timeout(LIMIT);
     }
 
-    private static Reply send(HttpRequest request) throws IOException {
+    private Reply send(HttpRequest request) throws IOException {
         try {
-            var response = HTTP.send(request, BodyHandlers.ofString());
+            var response = http.send(request, BodyHandlers.ofString());
             return new Reply(response.statusCode(), response.body());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -26,6 +26,9 @@ public record Stage(
         Set<Row> wanted,
         Results results,
         PrintStream out) {
+    /// The switch for mutual TLS on every port. It skips the trials that do not list it in [Trial#options()].
+    public static final String SECURE = "--secure";
+
     /// A measurement of one server in an empty directory.
     public interface Visit {
         void to(String peer, List<String> server, Path folder) throws IOException;
@@ -44,6 +47,10 @@ public record Stage(
 
     public boolean wants(Row... rows) {
         return List.of(rows).stream().anyMatch(wanted::contains);
+    }
+
+    public boolean isSecure() {
+        return options.isSet(SECURE);
     }
 
     /// The value of `--rounds`, or a trial's default.

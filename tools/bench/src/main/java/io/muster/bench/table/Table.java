@@ -115,13 +115,18 @@ public record Table(List<Trial> trials) {
 
     // Each row is printed as soon as it is known.
     private void measure(Stage stage, boolean haveV2) throws IOException {
+        if (stage.isSecure()) {
+            stage.out().println("mutual TLS on the client and peer ports; Muster uses a cluster secret");
+        }
         stage.out().println(stage.results().head());
         for (Trial trial : trials) {
             List<Row> wanted = trial.rows().stream().filter(stage::wants).toList();
             if (wanted.isEmpty()) {
                 continue;
             }
-            if (trial.needsV2() && !haveV2) {
+            if (stage.isSecure() && !trial.options().contains(Stage.SECURE)) {
+                stage.progress("skipping " + wanted.stream().map(Row::word).toList() + ": not available with --secure");
+            } else if (trial.needsV2() && !haveV2) {
                 stage.progress("skipping " + wanted.stream().map(Row::word).toList() + ": this etcd has no v2 API");
             } else {
                 trial.run(stage);

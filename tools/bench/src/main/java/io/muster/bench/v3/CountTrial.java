@@ -26,7 +26,7 @@ final class CountTrial implements V3Trial {
 
     @Override
     public List<String> options() {
-        return List.of("--rounds=N", "--seconds=N", "--warm-up=SECONDS");
+        return List.of("--rounds=N", "--seconds=N", "--warm-up=SECONDS", Stage.SECURE);
     }
 
     @Override
@@ -34,7 +34,7 @@ final class CountTrial implements V3Trial {
         Duration warmUp = Duration.ofSeconds(stage.options().number("--warm-up", 90, 1, 3600));
         stage.alternate(stage.rounds(1), (peer, server, folder) -> {
             stage.progress(peer + ": counting the work per put");
-            try (StaticCluster cluster = StaticCluster.start(JvmOptions.added(JvmLog.OPTION, server), folder, 3);
+            try (StaticCluster cluster = Clusters.start(stage, peer, JvmOptions.added(JvmLog.OPTION, server), folder);
                     SteadyLoad load = new SteadyLoad(cluster)) {
                 load.run(warmUp);
                 count(stage, peer, cluster, load, folder);

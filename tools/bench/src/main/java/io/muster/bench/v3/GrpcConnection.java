@@ -5,14 +5,16 @@ import com.google.protobuf.MessageLite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
+import java.nio.channels.ByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
+import tlschannel.TlsChannel;
+import tlschannel.WouldBlockException;
 
-/// The least of HTTP/2 (RFC 9113) that gRPC calls without TLS need. The load generator shares the CPUs with the
+/// The least of HTTP/2 (RFC 9113) that gRPC calls need. The load generator shares the CPUs with the
 /// servers, and a gRPC library costs as much CPU time as they do. Response headers are not decoded: a call has failed
 /// if it ends without a message.
 public final class GrpcConnection {
@@ -35,8 +37,10 @@ public final class GrpcConnection {
     private static final int DEFAULT_WINDOW = 65_535;
     private static final int RECEIVE_WINDOW = 16 << 20;
 
-    private final SocketChannel socket;
-    private final RequestHeaders headers = new RequestHeaders();
+    private final String url;
+    private final ByteChannel channel;
+    private final boolean secure;
+    private final RequestHeaders headers;
     private final Map<Integer, Call> calls = new HashMap<>();
     private final ByteBuffer in = ByteBuffer.allocate(4 * MAX_FRAME);
     private ByteBuffer out = ByteBuffer.allocate(1024);
@@ -45,6 +49,7 @@ public final class GrpcConnection {
     private int initialSendWindow = DEFAULT_WINDOW;
     private int unacknowledged;
     private boolean blocked;
+    private boolean encryptedPending;
 
     /// Receives the responses of a call, on the thread that polls.
     public interface Listener {
@@ -153,8 +158,11 @@ public final class GrpcConnection {
         }
     }
 
-    GrpcConnection(SocketChannel socket) {
-        this.socket = socket;
+    GrpcConnection(String url, ByteChannel channel) {
+        this.url = url;
+        this.channel = channel;
+        secure = channel instanceof TlsChannel;
+        headers = new RequestHeaders(secure);
         out.put(PREFACE);
         frame(SETTINGS, 0, 0, 6).putShort(INITIAL_WINDOW_SIZE).putInt(RECEIVE_WINDOW);
         frame(WINDOW_UPDATE, 0, 0, 4).putInt(RECEIVE_WINDOW - DEFAULT_WINDOW);
@@ -174,24 +182,40 @@ public final class GrpcConnection {
 
     /// Writes what the socket takes, and returns whether that was everything.
     boolean flush() throws IOException {
-        if (out.position() > 0) {
-            socket.write(out.flip());
+        if (out.position() > 0 || encryptedPending) {
+            try {
+                channel.write(out.flip());
+                encryptedPending = false;
+            } catch (WouldBlockException _) {
+                encryptedPending = true;
+            }
             out.compact();
         }
-        return out.position() == 0;
+        return out.position() == 0 && !encryptedPending;
     }
 
-    /// Reads once, and handles all complete frames.
+    /// Reads, and handles all complete frames.
     void read() throws IOException {
-        if (socket.read(in) < 0) {
-            throw new IOException(socket.getRemoteAddress() + " closed the connection");
+        try {
+            // TLS returns one record at a time, and the selector does not report those that are buffered.
+            do {
+                if (channel.read(in) < 0) {
+                    throw new IOException(url + " closed the connection");
+                }
+                handleFrames();
+            } while (secure);
+        } catch (WouldBlockException _) {
+            // The selector reports further input.
         }
+    }
+
+    private void handleFrames() throws IOException {
         in.flip();
         while (in.remaining() >= FRAME_HEADER) {
             int at = in.position();
             int length = in.getInt(at) >>> 8;
             if (length > MAX_FRAME) {
-                throw new IOException(socket.getRemoteAddress() + " does not respond with HTTP/2");
+                throw new IOException(url + " does not respond with HTTP/2");
             } else if (in.remaining() < FRAME_HEADER + length) {
                 break;
             }

@@ -24,12 +24,19 @@ public final class GrpcLoop implements AutoCloseable {
         selector = Selector.open();
     }
 
-    /// Opens a connection to a client URL without TLS.
+    /// Opens a connection to a client URL. An `https` URL must be that of a cluster with the [Credentials].
     public GrpcConnection connect(String url) throws IOException {
         URI uri = URI.create(url);
         SocketChannel socket = SocketChannel.open(new InetSocketAddress(uri.getHost(), uri.getPort()));
-        socket.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
-        GrpcConnection connection = new GrpcConnection(socket);
+        socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        GrpcConnection connection;
+        try {
+            connection = new GrpcConnection(url, url.startsWith("https:") ? GrpcTls.open(socket) : socket);
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+        socket.configureBlocking(false);
         keys.add(socket.register(selector, SelectionKey.OP_READ, connection));
         return connection;
     }

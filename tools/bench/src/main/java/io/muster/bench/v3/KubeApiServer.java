@@ -15,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ final class KubeApiServer implements AutoCloseable {
     private final HttpClient http;
     private final ServerProcess process;
 
-    KubeApiServer(Path program, List<String> endpoints, Path folder) throws IOException {
+    KubeApiServer(Path program, List<String> endpoints, List<String> tlsFlags, Path folder) throws IOException {
         Certificate.make(folder);
         try {
             SSLContext tls = new TlsFiles(null, null, List.of(folder.resolve("cert.pem"))).context();
@@ -44,26 +45,24 @@ final class KubeApiServer implements AutoCloseable {
             throw new IOException(e.line(), e);
         }
         Files.writeString(folder.resolve("tokens.csv"), token + ",bench,1,system:masters\n");
-        process = ServerProcess.start(
-                "kube-apiserver",
-                folder,
-                Map.of(),
-                List.of(
-                        program.toString(),
-                        "--etcd-servers=" + String.join(",", endpoints),
-                        "--bind-address=127.0.0.1",
-                        "--advertise-address=127.0.0.1",
-                        "--secure-port=" + port,
-                        "--endpoint-reconciler-type=none",
-                        "--service-cluster-ip-range=192.0.2.0/24",
-                        "--cert-dir=.",
-                        "--tls-cert-file=cert.pem",
-                        "--tls-private-key-file=key.pem",
-                        "--service-account-key-file=cert.pem",
-                        "--service-account-signing-key-file=key.pem",
-                        "--service-account-issuer=https://127.0.0.1",
-                        "--token-auth-file=tokens.csv",
-                        "--authorization-mode=RBAC"));
+        List<String> command = new ArrayList<>(List.of(
+                program.toString(),
+                "--etcd-servers=" + String.join(",", endpoints),
+                "--bind-address=127.0.0.1",
+                "--advertise-address=127.0.0.1",
+                "--secure-port=" + port,
+                "--endpoint-reconciler-type=none",
+                "--service-cluster-ip-range=192.0.2.0/24",
+                "--cert-dir=.",
+                "--tls-cert-file=cert.pem",
+                "--tls-private-key-file=key.pem",
+                "--service-account-key-file=cert.pem",
+                "--service-account-signing-key-file=key.pem",
+                "--service-account-issuer=https://127.0.0.1",
+                "--token-auth-file=tokens.csv",
+                "--authorization-mode=RBAC"));
+        command.addAll(tlsFlags);
+        process = ServerProcess.start("kube-apiserver", folder, Map.of(), command);
     }
 
     void awaitReady() {

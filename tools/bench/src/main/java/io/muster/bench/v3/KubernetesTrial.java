@@ -28,7 +28,7 @@ final class KubernetesTrial implements V3Trial {
 
     @Override
     public List<String> options() {
-        return List.of("--apiserver=PROGRAM", "--rounds=N");
+        return List.of("--apiserver=PROGRAM", "--rounds=N", Stage.SECURE);
     }
 
     @Override
@@ -43,10 +43,11 @@ final class KubernetesTrial implements V3Trial {
                     "--apiserver: " + program + " is no executable; give the path of kube-apiserver");
         }
         stage.alternate(stage.rounds(5), (peer, server, folder) -> {
-            try (StaticCluster cluster = StaticCluster.start(server, folder, 3);
+            try (StaticCluster cluster = Clusters.start(stage, peer, server, folder);
                     var api = new KubeApiServer(
                             program.toAbsolutePath(),
                             IntStream.range(0, 3).mapToObj(cluster::clientUrl).toList(),
+                            stage.isSecure() ? Credentials.forApiServer(folder) : List.of(),
                             folder)) {
                 api.awaitReady();
                 create(api, 0, UNMEASURED);

@@ -12,6 +12,7 @@ final class RequestHeaders {
     private static final int LITERAL_WITH_INDEXING = 0x40;
     private static final int METHOD_POST = 3;
     private static final int SCHEME_HTTP = 6;
+    private static final int SCHEME_HTTPS = 7;
     private static final int STATIC_ENTRIES = 61;
 
     /// The values in the dynamic table, oldest first.
@@ -19,10 +20,16 @@ final class RequestHeaders {
 
     private final ByteArrayOutputStream block = new ByteArrayOutputStream();
 
+    private final int scheme;
+
+    RequestHeaders(boolean secure) {
+        scheme = secure ? SCHEME_HTTPS : SCHEME_HTTP;
+    }
+
     byte[] of(String path) {
         block.reset();
         block.write(INDEXED | METHOD_POST);
-        block.write(INDEXED | SCHEME_HTTP);
+        block.write(INDEXED | scheme);
         field(":path", path);
         field(":authority", "localhost");
         field("content-type", "application/grpc");

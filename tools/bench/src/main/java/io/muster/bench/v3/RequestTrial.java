@@ -51,7 +51,7 @@ final class RequestTrial implements V3Trial {
 
     @Override
     public List<String> options() {
-        return List.of("--rounds=N", "--seconds=N", "--warm-up=SECONDS");
+        return List.of("--rounds=N", "--seconds=N", "--warm-up=SECONDS", Stage.SECURE);
     }
 
     @Override

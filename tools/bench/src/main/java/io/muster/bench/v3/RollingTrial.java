@@ -25,7 +25,7 @@ final class RollingTrial implements V3Trial {
 
     @Override
     public List<String> options() {
-        return List.of("--rounds=N", "--seconds=N", "--warm-up=SECONDS");
+        return List.of("--rounds=N", "--seconds=N", "--warm-up=SECONDS", Stage.SECURE);
     }
 
     @Override
@@ -33,7 +33,7 @@ final class RollingTrial implements V3Trial {
         Duration warmUp = Duration.ofSeconds(stage.options().number("--warm-up", 40, 1, 3600));
         Results results = stage.results();
         stage.alternate(stage.rounds(5), (peer, server, folder) -> {
-            try (StaticCluster cluster = StaticCluster.start(server, folder, 3);
+            try (StaticCluster cluster = Clusters.start(stage, peer, server, folder);
                     FailoverLoad load = new FailoverLoad(cluster, warmUp)) {
                 Thread.sleep(warmUp);
                 Latencies starts = restartEach(cluster, stage.roundLength(10));

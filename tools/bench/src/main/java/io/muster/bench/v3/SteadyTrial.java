@@ -29,7 +29,7 @@ final class SteadyTrial implements V3Trial {
 
     @Override
     public List<String> options() {
-        return List.of("--rounds=N", "--seconds=N");
+        return List.of("--rounds=N", "--seconds=N", Stage.SECURE);
     }
 
     @Override
@@ -59,7 +59,7 @@ final class SteadyTrial implements V3Trial {
     private static List<SteadyLoad.Period> measure(
             Stage stage, String peer, List<String> server, Path folder, int count) throws IOException {
         List<SteadyLoad.Period> periods = new ArrayList<>();
-        try (StaticCluster cluster = StaticCluster.start(server, folder, 3);
+        try (StaticCluster cluster = Clusters.start(stage, peer, server, folder);
                 SteadyLoad load = new SteadyLoad(cluster)) {
             while (periods.size() < count) {
                 SteadyLoad.Period period = load.run(stage.roundLength(20));

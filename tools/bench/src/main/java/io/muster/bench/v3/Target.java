@@ -34,8 +34,10 @@ record Target(String peer, StaticCluster cluster, KeySet keys) {
         try {
             for (var server : stage.servers().entrySet()) {
                 stage.progress("writing " + KEYS + " keys to " + server.getKey());
-                var cluster = StaticCluster.startDistant(
-                        server.getValue(), folder.resolve("cluster" + targets.size()), 3, roundTrip);
+                Path data = folder.resolve("cluster" + targets.size());
+                StaticCluster cluster = roundTrip.isZero()
+                        ? Clusters.start(stage, server.getKey(), server.getValue(), data)
+                        : StaticCluster.startDistant(server.getValue(), data, 3, roundTrip);
                 Target target = new Target(server.getKey(), cluster, new KeySet(KEYS, VALUE_BYTES));
                 targets.add(target);
                 target.keys().fill(target.leaderUrl(), _ -> {});
