@@ -30,8 +30,9 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /// The recording of classes that the image's programs load and resolve, in `dist/cds/*.list`. The build makes
-/// class-data archives from these lists (JEP 483). One member rejoins its cluster, another founds one and restarts, and
-/// both serve v2 and v3; a third uses TLS. etcdctl runs its verbs, node-agent checks a file, and fleetctl asks fleetd.
+/// class-data archives from these lists (JEP 483). One member bootstraps with two others and rejoins them, another
+/// founds a cluster and restarts from a snapshot, and both serve v2 and v3; a third uses TLS. etcdctl runs its verbs,
+/// node-agent checks a file, and fleetctl asks fleetd.
 ///
 /// The lists are sources, because a JVM's recording depends on the timing of its threads, and builds must be
 /// reproducible. An outdated list only makes programs start more slowly.
@@ -64,6 +65,14 @@ final class TrainingRun {
             "endpoint health",
             "endpoint status -w json",
             "version");
+    // What Kubernetes asks for, on the key /rehearsal.
+    private static final String KEY = "\"key\":\"L3JlaGVhcnNhbA==\"";
+    private static final List<Map.Entry<String, String>> GATEWAY_CALLS = List.of(
+            Map.entry("kv/txn", transaction("EQUAL")),
+            Map.entry("kv/txn", transaction("GREATER")),
+            Map.entry("kv/range", "{" + KEY + ",\"range_end\":\"MA==\",\"limit\":500}"),
+            Map.entry("kv/range", "{" + KEY + ",\"range_end\":\"MA==\",\"count_only\":true}"),
+            Map.entry("maintenance/status", "{}"));
     private static final String DOCUMENT = """
             #cloud-config
             hostname: trained
@@ -108,7 +117,9 @@ final class TrainingRun {
         Path lists = Files.createDirectories(Path.of(args[0]).toAbsolutePath());
         Path data = Files.createTempDirectory("muster-training-");
         List<String> server = List.of(Image.current().program("keyspace-server").toString());
-        try (StaticCluster cluster = StaticCluster.start(server, data, 3)) {
+        try (StaticCluster cluster = StaticCluster.start(recorded(server, "initial-%p"), data, 3)) {
+            Path initial = data.resolve("initial-pid" + cluster.process(0).pid() + ".list");
+            cluster.become(server);
             load(cluster.client(0));
             rehearse(cluster.clientUrl(0), data);
             check(data);
@@ -117,11 +128,14 @@ final class TrainingRun {
             rehearseV3(cluster.clientUrl(1), data);
             cluster.restart(0, record("rejoined"));
             serve(cluster, data);
-            found(server, data.resolve("founder"));
+            found(
+                    List.of(Image.current().program("etcd").toString(), "--snapshot-count=1000"),
+                    data.resolve("founder"));
             secure(server, data.resolve("secured"));
             write(
                     lists.resolve("servers.list"),
                     data.resolve("secured/secured.list"),
+                    initial,
                     data.resolve("rejoined.list"),
                     data.resolve("founder/founder.list"),
                     data.resolve("founder/restarted.list"));
@@ -176,25 +190,37 @@ final class TrainingRun {
     /// Uses both APIs of the first member, and stops it.
     private static void serve(StaticCluster cluster, Path directory) throws IOException {
         cluster.awaitHealthy();
-        load(cluster.client(0));
         useV3(cluster.client(0), directory);
+        load(cluster.client(0));
         cluster.process(0).stop(LIMIT);
     }
 
     private static void useV3(V2Client member, Path directory) throws IOException {
         Path folder = Files.createTempDirectory(directory, "v3-");
         String etcdctl = Image.current().program("etcdctl").toString();
-        List<String> watch = List.of(etcdctl, "--endpoints=" + member.base(), "watch", "--prefix", "/rehearsal");
+        List<String> watch =
+                List.of(etcdctl, "--endpoints=" + member.base(), "watch", "--prefix", "--prev-kv", "/rehearsal");
         try (ServerProcess watcher = ServerProcess.start("watcher", folder, Map.of("ETCDCTL_API", "3"), watch)) {
             Eventually.await("a v3 event", LIMIT, () -> {
                 watcher.requireAlive();
-                // The key is /rehearsal.
-                return member.postJson("/v3/kv/put", "{\"key\":\"L3JlaGVhcnNhbA==\"}")
-                                .ok()
+                return member.postJson("/v3/kv/put", "{" + KEY + "}").ok()
                         && watcher.output().contains("PUT");
             });
+            for (Map.Entry<String, String> call : GATEWAY_CALLS) {
+                V2Client.Reply reply = member.postJson("/v3/" + call.getKey(), call.getValue());
+                if (!reply.ok()) {
+                    throw new IllegalStateException(call.getKey() + " failed: " + reply);
+                }
+            }
             rehearseV3(member.base(), folder);
         }
+    }
+
+    private static String transaction(String comparison) {
+        return """
+                {"compare":[{%1$s,"target":"MOD","result":"%2$s","mod_revision":0}],
+                 "success":[{"request_put":{%1$s,"value":"MQ=="}}],"failure":[{"request_range":{%1$s}}]}
+                """.formatted(KEY, comparison);
     }
 
     private static void write(Path list, Path... recorded) throws IOException {
