@@ -2,6 +2,8 @@ package io.muster.grpc;
 
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
@@ -25,7 +27,8 @@ final class KeepAlive extends Http2FrameListenerDecorator implements AutoCloseab
     private @Nullable Future<?> timer;
     private long lastInputNanos = System.nanoTime();
     private long lastPingNanos;
-    private long responsesAtLastPing = -1;
+    private long grantedBytes;
+    private long outputAtLastPing = Long.MIN_VALUE;
     private int earlyPings;
 
     private KeepAlive(ChannelHandlerContext context, ClientPolicy policy, StreamWriter writer, Runnable disconnect) {
@@ -53,11 +56,19 @@ final class KeepAlive extends Http2FrameListenerDecorator implements AutoCloseab
         lastInputNanos = System.nanoTime();
     }
 
-    // As in etcd, any response since the last ping excuses the early ones.
+    @Override
+    public void onWindowUpdateRead(ChannelHandlerContext ctx, int id, int increment) {
+        if (id == Http2CodecUtil.CONNECTION_STREAM_ID) {
+            grantedBytes += increment;
+        }
+    }
+
+    // As in etcd, any frame of a response excuses the early pings. Go's client pings all through a large response.
     @Override
     public void onPingRead(ChannelHandlerContext ctx, long data) {
         long now = System.nanoTime();
-        if (writer.responses() != responsesAtLastPing) {
+        long output = output();
+        if (output != outputAtLastPing) {
             earlyPings = 0;
         } else if (now - lastPingNanos < nanos(policy.minPingInterval()) && ++earlyPings > EARLY_PINGS_MAX) {
             // Netty closes the connection after a GOAWAY with an error.
@@ -68,7 +79,7 @@ final class KeepAlive extends Http2FrameListenerDecorator implements AutoCloseab
                     ByteBufUtil.writeAscii(context.alloc(), "too_many_pings"),
                     context.newPromise());
         }
-        responsesAtLastPing = writer.responses();
+        outputAtLastPing = output;
         lastPingNanos = now;
     }
 
@@ -77,6 +88,13 @@ final class KeepAlive extends Http2FrameListenerDecorator implements AutoCloseab
         if (timer != null) {
             timer.cancel(false);
         }
+    }
+
+    /// A number that grows with each frame of a response, and with nothing else.
+    private long output() {
+        Http2Connection connection = http2.connection();
+        int window = connection.remote().flowController().windowSize(connection.connectionStream());
+        return writer.headerBlocks() + grantedBytes - window;
     }
 
     private void pingIfSilent() {

@@ -125,11 +125,12 @@ final class StreamGuard extends Http2FrameListenerDecorator {
     }
 
     @Override
-    public void onWindowUpdateRead(ChannelHandlerContext ctx, int id, int increment) {
+    public void onWindowUpdateRead(ChannelHandlerContext ctx, int id, int increment) throws Http2Exception {
         StreamUsage usage = streams.get(id);
         if (usage != null) {
             usage.granted(increment);
         }
+        super.onWindowUpdateRead(ctx, id, increment);
     }
 
     /// Rejects the calls that are held back, and gives the arriving ones more time. A proxy with small buffers sends
@@ -169,6 +170,10 @@ final class StreamGuard extends Http2FrameListenerDecorator {
         if (error != null) {
             throw rejected(id, error);
         }
+        long timeout = CallHeaders.timeoutNanos(headers);
+        if (timeout == 0) {
+            throw rejected(id, new Refusal(Code.DEADLINE_EXCEEDED, "context deadline exceeded"));
+        }
         Calls known = calls(id);
         Calls.Target target = known.find(headers.path());
         if (!enter(target.mayWait())) {
@@ -179,7 +184,6 @@ final class StreamGuard extends Http2FrameListenerDecorator {
         if (!usage.admit(headers)) {
             throw rejected(id, overBudget(target.unary(), limits.bodyBytes()));
         }
-        long timeout = CallHeaders.timeoutNanos(headers);
         if (timeout < TIMEOUT_NANOS_MAX) {
             CallResponse response = usage.response();
             Runnable expire = () -> reset(response, Http2Error.CANCEL);

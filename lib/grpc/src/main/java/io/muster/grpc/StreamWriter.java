@@ -34,7 +34,7 @@ final class StreamWriter {
 
     // For the connection's thread.
     private long pendingBytes;
-    private long responses;
+    private long headerBlocks;
     private List<Runnable> spareTurns = new ArrayList<>();
     // Guarded by this.
     private List<Runnable> turns = new ArrayList<>();
@@ -75,12 +75,11 @@ final class StreamWriter {
 
     /// Writes the headers or trailers of an open stream.
     ChannelFuture writeHeaders(Http2Stream stream, Http2Headers headers, boolean last) {
-        responses++;
+        headerBlocks++;
         return http2.encoder().writeHeaders(context, stream.id(), headers, 0, last, context.newPromise());
     }
 
     ChannelFuture writeData(Http2Stream stream, ByteBuf data, boolean last) {
-        responses++;
         return http2.encoder().writeData(context, stream.id(), data, 0, last, context.newPromise());
     }
 
@@ -157,9 +156,9 @@ final class StreamWriter {
         return pendingBytes;
     }
 
-    /// The number of writes of headers or data so far.
-    long responses() {
-        return responses;
+    /// The number of headers and trailers so far.
+    long headerBlocks() {
+        return headerBlocks;
     }
 
     private void runTurns() {

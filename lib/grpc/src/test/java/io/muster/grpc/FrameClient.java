@@ -44,6 +44,7 @@ final class FrameClient implements AutoCloseable {
     private final Map<Integer, Http2Headers> trailers = new HashMap<>();
     private final Queue<GoAway> goAways = new ArrayDeque<>();
     private final Queue<byte[]> pings = new ArrayDeque<>();
+    private long dataBytes;
     private int lastStream = -1;
 
     record GoAway(int lastStream, Http2Error error, String text) {}
@@ -155,6 +156,14 @@ final class FrameClient implements AutoCloseable {
         frame(Http2FrameTypes.PING, Http2Flags.ACK, 0, pings.remove());
     }
 
+    /// Sends what is queued, and reads until this many bytes of DATA frames have arrived in all.
+    void awaitData(long bytes) throws IOException, Http2Exception {
+        flush();
+        while (dataBytes < bytes) {
+            read();
+        }
+    }
+
     boolean isReset(int stream) {
         return resets.containsKey(stream);
     }
@@ -168,6 +177,8 @@ final class FrameClient implements AutoCloseable {
         ByteBuf payload = Unpooled.wrappedBuffer(input.readNBytes(lengthAndType >>> 8));
         if ((byte) lengthAndType == RST_STREAM) {
             resets.putIfAbsent(stream, Http2Error.valueOf(payload.readInt()));
+        } else if ((byte) lengthAndType == DATA) {
+            dataBytes += payload.readableBytes();
         } else if ((byte) lengthAndType == Http2FrameTypes.GO_AWAY) {
             goAways.add(
                     new GoAway(payload.readInt(), Http2Error.valueOf(payload.readInt()), payload.toString(US_ASCII)));

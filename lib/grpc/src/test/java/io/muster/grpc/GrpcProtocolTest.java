@@ -7,6 +7,7 @@ import static io.muster.grpc.TestPort.STREAM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.protobuf.BytesValue;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.io.ByteArrayOutputStream;
@@ -28,6 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 class GrpcProtocolTest {
     private static final Duration LONG = Duration.ofHours(1);
+    private static final int FIRST_WINDOW = 65_535;
+    private static final int STEPS = 8;
+    private static final int STEP_BYTES = 1000;
     private static final ClientPolicy RARE_PINGS = new ClientPolicy(LONG, Duration.ZERO, Duration.ZERO, false);
 
     private interface Scenario {
@@ -42,6 +46,7 @@ class GrpcProtocolTest {
         "grpc-timeout, 5, 400, INTERNAL",
         "grpc-timeout, -5S, 400, INTERNAL",
         "grpc-timeout, 123456789S, 400, INTERNAL",
+        "grpc-timeout, 0n, 200, DEADLINE_EXCEEDED",
         "grpc-encoding, snappy, 200, UNIMPLEMENTED",
         ":path, '', 200, UNIMPLEMENTED"
     })
@@ -161,6 +166,30 @@ class GrpcProtocolTest {
             }
             ping(client, 4);
             assertEquals(new FrameClient.GoAway(5, Http2Error.ENHANCE_YOUR_CALM, "too_many_pings"), client.goAway());
+        });
+    }
+
+    // As Go's client does to measure the bandwidth.
+    @Test
+    void pingsBetweenTheFramesOfOneResponseAreAllowed() throws Exception {
+        run(RARE_PINGS, (port, client) -> {
+            int call = client.open(STREAM);
+            client.flush();
+            Stream.Answers<BytesValue> responses = port.nextStream().responses();
+            responses.send(FrameClient.value(FIRST_WINDOW + STEPS * STEP_BYTES));
+            client.awaitData(FIRST_WINDOW);
+            for (int step = 1; step <= STEPS; step++) {
+                ping(client, 1);
+                byte[] increment =
+                        ByteBuffer.allocate(Integer.BYTES).putInt(STEP_BYTES).array();
+                client.frame(Http2FrameTypes.WINDOW_UPDATE, 0, 0, increment);
+                client.frame(Http2FrameTypes.WINDOW_UPDATE, 0, call, increment);
+                client.awaitData(FIRST_WINDOW + step * STEP_BYTES);
+            }
+
+            // Without further frames, they count.
+            ping(client, 4);
+            assertEquals("too_many_pings", client.goAway().text());
         });
     }
 
