@@ -66,7 +66,7 @@ record ApiChoice(Subcommand command, V3Line v3) {
             return;
         }
         boolean secured = probe.use().has(Fact.V3_AUTH);
-        if (secured || probe.inV3(v3.subject()) == Lookup.FOUND) {
+        if (secured || probe.inV3(v3.subject(), true) == Lookup.FOUND) {
             v3.terminal()
                     .printError("Warning: this is the v2 key, and v3 " + (secured ? "may have" : "has")
                             + " another of that name; set ETCDCTL_API to 2 or 3");

@@ -132,11 +132,18 @@ final class ApiProbe {
     }
 
     Lookup inV3(String key) throws CommandFailure {
+        return inV3(key, false);
+    }
+
+    /// @param serializable whether the member may respond without a quorum
+    Lookup inV3(String key, boolean serializable) throws CommandFailure {
         if (!use.has(Fact.V3_KEYS)) {
             return Lookup.MISSING;
         }
         String encoded = Base64.getEncoder().encodeToString(Utf8.encode(key));
-        HttpResponse response = call("/v3/kv/range", "{\"key\":\"" + encoded + "\",\"count_only\":true}");
+        HttpResponse response = call(
+                "/v3/kv/range",
+                "{\"key\":\"" + encoded + "\",\"count_only\":true,\"serializable\":" + serializable + "}");
         if (response.status() != 200) {
             return Lookup.UNKNOWN;
         }
