@@ -4,8 +4,10 @@ import static io.muster.mvcc.backend.HexRows.bytes;
 import static io.muster.mvcc.backend.HexRows.hex;
 import static io.muster.mvcc.backend.HexRows.name;
 import static io.muster.mvcc.backend.HexRows.put;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -74,6 +76,27 @@ class BackendContractTest {
         }
         assertEquals(model, HexRows.of(backend));
         assertTrue(backend.diskBytes() > 0);
+    }
+
+    // The disk backend pads a batch to a power of two, in an array that still has the previous batch.
+    @Test
+    void batchesOfEverySizeAroundThePaddingLimitsWriteOnlyTheirOwnRows() {
+        Backend backend = directory.current();
+        byte[] earlier = {1};
+        byte[] key = {2};
+        for (int limit = 64; limit <= 64 << 10; limit *= 2) {
+            for (int size = limit - 32; size <= limit; size++) {
+                byte[] value = new byte[size];
+                random.nextBytes(value);
+                backend.write(
+                        List.of(new Mutation(Table.VALUES, key, value), new Mutation(Table.VALUES, earlier, key)));
+                backend.write(List.of(new Mutation(Table.VALUES, earlier, null)));
+                backend.write(List.of(new Mutation(Table.VALUES, key, value)));
+
+                assertArrayEquals(value, backend.get(Table.VALUES, key));
+                assertNull(backend.get(Table.VALUES, earlier));
+            }
+        }
     }
 
     @Test

@@ -82,6 +82,21 @@ class V3WatchServiceTest {
     }
 
     @Test
+    void firstWatchWithPrevKvGetsItForRevisionsThatWereAppliedWithout() {
+        watching.create(key("other")).skip();
+        client.put("a", "1");
+        client.put("a", "2");
+        member.run();
+        member.loopPaused = true;
+        watching.create(key("a").setPrevKv(true).setStartRevision(3));
+        client.put("a", "3");
+        member.loopPaused = false;
+        expect("1@4 created", "1@3 a=3<2", "1@4 a=4<3");
+        client.put("a", "4");
+        expect("1@5 a=5<4");
+    }
+
+    @Test
     void idsAreChosenByClientOrServer() {
         watching.create(key("a").setWatchId(1)).create(key("a")).create(key("a"));
         watching.cancel(0);
