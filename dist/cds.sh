@@ -64,3 +64,7 @@ trap 'wait; rm -rf "$work"' EXIT
 (. launch/check.sh && dump check)
 (. launch/fleet.sh && dump fleet)
 wait $!
+
+# For generate-cache. The number keeps a member from using the cache of another build.
+grep -v '^@' "$lists/servers.list" >"$image/cds/servers.classes"
+cat lib/*.jar lib/*/*.jar "$image/cds/servers.jsa" | cksum | tr ' ' - >"$image/cds/build-id"

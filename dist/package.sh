@@ -41,7 +41,7 @@ trap 'rm -rf "$work"' EXIT INT TERM
 lay_down() {
     mkdir -p "$(dirname "$1")"
     cp -a "$image" "$1"
-    rm -f "$1/built"
+    rm -f "$1/built" "$1"/cds/member-*.aot*
     chmod -R u+rwX,go+rX,go-w "$1"
 }
 

@@ -199,7 +199,7 @@
                 </copy>
                 <copy file="${project.basedir}/../LICENSE" todir="${image}"/>
                 <chmod dir="${image}/bin" includes="*" perm="755"/>
-                <chmod file="${image}/launch/etcd-wrapper" perm="755"/>
+                <chmod dir="${image}/launch" includes="etcd-wrapper,generate-cache" perm="755"/>
                 <symlink link="${image}/bin/etcd" resource="keyspace-server" overwrite="true"/>
                 <symlink link="${image}/bin/etcd2" resource="keyspace-server" overwrite="true"/>
                 <symlink link="${image}/bin/coreos-cloudinit" resource="node-agent" overwrite="true"/>

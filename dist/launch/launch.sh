@@ -35,7 +35,7 @@ launch() {
     main=$1
     shift
     set -- "-Dmuster.program=$program" -cp "$class_path" "$main" "$@"
-    [ ! -e "$archive" ] || set -- -XX:SharedArchiveFile="$archive" -Xlog:aot=off -Xlog:cds=off "$@"
+    [ ! -e "$archive" ] || set -- "-XX:$archive_option=$archive" -Xlog:aot=off -Xlog:cds=off "$@"
     # shellcheck disable=SC2086 # several options in one variable are meant to be split
     become "$java_home/bin/java" $jvm_options ${library_path:+"-Djava.library.path=$library_path"} ${MUSTER_JAVA_OPTS:-} "$@"
 }
@@ -66,11 +66,22 @@ add_native_crypto() {
     done
 }
 
+# Prefers the AOT cache from generate-cache, which also has profiles. It was made for a member's class path and the
+# parallel collector, and the JVM refuses it beside any option for archives.
+use_aot_cache() {
+    case $given_options in *-Xshare* | *Shared* | *Archive* | *ClassList* | *Use*GC*) return ;; esac
+    if [ -n "$archive" ] && [ "${MUSTER_AOT_CACHE:-}" != off ] && [ -e "$home/cds/build-id" ]; then
+        read -r build <"$home/cds/build-id"
+        [ ! -r "$home/cds/member-$build.aot" ] || archive=$home/cds/member-$build.aot archive_option=AOTCache
+    fi
+}
+
 # the first one has the settings of the log, so that no other is opened to look for them
 join "$home"/lib/common-*.jar "$home"/lib/host-*.jar "$home"/lib/keyspace-server-*.jar "$home"/lib/*.jar
 
 # made for exactly these jars and this JVM; any other goes on without it, and need not talk about it
 archive=$home/cds/servers.jsa
+archive_option=SharedArchiveFile
 
 # A server: small heap, no second thoughts about a broken one. While a crowd of clients arrives, what the collector copies
 # is what everybody waits for: several threads do it. Collectors that work beside the server cost 13 to 55 % of its writes
@@ -90,6 +101,9 @@ jvm_options="$jvm_options -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50"
 jvm_options="$jvm_options -XX:+UseCompactObjectHeaders"
 
 given_options=" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MUSTER_JAVA_OPTS:-} "
+
+# The JVM refuses an archive beside the user's own AOT cache.
+case $given_options in *-XX:AOTCache* | *-XX:AOTMode* | *-XX:AOTConfiguration*) archive= ;; esac
 
 # The young generation would follow the machine's memory, and all of it becomes resident. Heap.java knows this size.
 # The JVM refuses to start with two collectors.

@@ -45,6 +45,8 @@ record Container(GenericContainer<?> handle, String name) {
             String exec = docker.execCreateCmd(id())
                     .withAttachStdout(true)
                     .withAttachStderr(true)
+                    // Each installation of the package would take a minute longer.
+                    .withEnv(List.of("MUSTER_AOT_CACHE=off"))
                     .withCmd(command)
                     .exec()
                     .getId();

@@ -75,7 +75,7 @@ class DebianPackageIT extends OnSystemdMachines {
     @Test
     void thePackageIsInstalledBootedThreeTimesAndPurged() {
         String before = machine.shell(FILES);
-        machine.shell("dpkg --install /tmp/muster.deb >/dev/null");
+        machine.shell("MUSTER_AOT_CACHE= dpkg --install /tmp/muster.deb >/dev/null");
         assertEquals(
                 "",
                 machine.exec("systemd-analyze", "verify", "etcd.service", "etcd2.service", "discovery-server.socket")
@@ -97,6 +97,8 @@ class DebianPackageIT extends OnSystemdMachines {
         }
         assertEquals("active", machine.shell("systemctl is-active node-agent.service"));
         assertEquals("etcd", machine.shell("stat -c %U /var/lib/etcd2"));
+        machine.shell(
+                "grep -q '/opt/muster/cds/member-.*\\.aot' /proc/$(systemctl show -P MainPID etcd2.service)/cmdline");
         machine.shell("cp /opt/muster/bin/etcdctl /tmp/copied");
         assertEquals("3", machine.shell("/tmp/copied --timeout=30s --total-timeout=60s get /booted"));
         machine.shell("systemctl start discovery-server.socket");

@@ -210,6 +210,36 @@ class LaunchersIT {
     }
 
     @Test
+    void memberStartsWithADamagedAotCacheAndWithOptionsThatExcludeOne() throws IOException {
+        Path home = directory.resolve("image");
+        Files.createDirectories(home.resolve("bin"));
+        Files.createSymbolicLink(home.resolve("lib"), image.home().resolve("lib"));
+        Files.createSymbolicLink(home.resolve("launch"), image.home().resolve("launch"));
+        Path program = Files.copy(image.program("keyspace-server"), home.resolve("bin/keyspace-server"));
+        Path cds = Files.createDirectories(home.resolve("cds"));
+        Files.writeString(cds.resolve("member-1.aot"), "not a cache");
+
+        Files.writeString(cds.resolve("build-id"), "1\n");
+        assertTrue(usesAotCache(program, ""));
+        for (String option : List.of("-Xshare:auto", "-XX:+UseSerialGC", "-XX:AOTMode=off")) {
+            assertFalse(usesAotCache(program, option), option);
+        }
+        Files.writeString(cds.resolve("build-id"), "2\n");
+        assertFalse(usesAotCache(program, ""), "the cache of another build");
+    }
+
+    private boolean usesAotCache(Path program, String option) {
+        Command version = Command.run(
+                directory,
+                Map.of("MUSTER_JAVA_OPTS", "-XX:+PrintCommandLineFlags " + option),
+                List.of(program.toString(), "--version"));
+        assertEquals(0, version.exitCode(), version.errors());
+        assertTrue(version.output().contains("etcd Version: "), version.output());
+        assertEquals("", version.errors());
+        return version.output().contains("-XX:AOTCache=");
+    }
+
+    @Test
     void theCallersPidIsTheServersAndSigtermStopsItCleanly() throws IOException {
         int port = Ports.free(2);
         String client = "http://127.0.0.1:" + port;
