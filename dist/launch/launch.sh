@@ -72,7 +72,10 @@ use_aot_cache() {
     case $given_options in *-Xshare* | *Shared* | *Archive* | *ClassList* | *Use*GC*) return ;; esac
     if [ -n "$archive" ] && [ "${MUSTER_AOT_CACHE:-}" != off ] && [ -e "$home/cds/build-id" ]; then
         read -r build <"$home/cds/build-id"
-        [ ! -r "$home/cds/member-$build.aot" ] || archive=$home/cds/member-$build.aot archive_option=AOTCache
+        [ -r "$home/cds/member-$build.aot" ] || return 0
+        archive=$home/cds/member-$build.aot archive_option=AOTCache
+        # Without this checksum, a damaged cache crashes the JVM.
+        jvm_options="$jvm_options -XX:+VerifySharedSpaces"
     fi
 }
 

@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.bench.Image;
 import io.muster.bench.StaticCluster;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +33,9 @@ class AotCacheIT {
     }
 
     @Test
-    void generatedCacheServesAClusterAndIgnoresTheVariablesOfARealMember() throws IOException {
+    void generatedCacheServesAClusterAndDamageDoesNoHarm() throws IOException {
         Path real = directory.resolve("real member");
+        Files.writeString(cache(), "a damaged cache");
         Command generated = Command.run(
                 directory,
                 Map.of("ETCD_WAL_DIR", real.toString(), "MUSTER_JAVA_OPTS", "-Xshare:off"),
@@ -50,6 +54,15 @@ class AotCacheIT {
                     .postJson("/v3/kv/range", "{\"key\":\"YQ==\"}")
                     .json()
                     .has("kvs"));
+        }
+
+        try (FileChannel file = FileChannel.open(cache(), StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.allocate(1 << 20), file.size() * 2 / 5);
+        }
+        try (StaticCluster cluster = StaticCluster.start(List.of(etcd()), directory.resolve("damaged"), 1)) {
+            assertTrue(cluster.client(0)
+                    .postJson("/v3/kv/put", "{\"key\":\"YQ==\"}")
+                    .ok());
         }
     }
 
