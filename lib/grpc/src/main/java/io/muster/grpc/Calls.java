@@ -38,8 +38,7 @@ final class Calls {
     /// An admitted call. Its request may still be served after its end, for example while it waits for a quorum. For
     /// the connection's thread.
     interface Working {
-        /// Takes the message that it has asked its [MessageIntake] for. A unary call gets it when the request is
-        // complete.
+        /// Takes the message that it has asked for. A unary call gets it when the request is complete.
         void onMessage(ArrivedFrames.Message message);
 
         /// The client has ended its request, and all messages have been taken.
