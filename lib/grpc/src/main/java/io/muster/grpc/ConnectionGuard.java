@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 final class ConnectionGuard implements AutoCloseable {
     private final Channel channel;
     private final GrpcPort.Limits limits;
-    private final KeepAlive keepAlive;
+    private final PingRules pings;
     private final GracefulClose graceful;
     private final StreamGuard streams;
     private final Allowance output;
@@ -32,7 +32,7 @@ final class ConnectionGuard implements AutoCloseable {
         Http2ConnectionHandler handler = Http2Codec.newHandler(limits);
         ChannelHandlerContext http2 = channel.pipeline().addLast(handler).context(handler);
         StreamWriter writer = new StreamWriter(http2);
-        this.keepAlive = KeepAlive.install(http2, limits.policy(), writer, this::disconnect);
+        this.pings = PingRules.install(http2, limits.policy(), writer, this::disconnect);
         this.graceful = GracefulClose.install(http2);
         this.streams = StreamGuard.install(http2, channel.connection(), writer, limits, calls);
         RequestStreams.install(http2, channel.connection(), streams);
@@ -48,7 +48,7 @@ final class ConnectionGuard implements AutoCloseable {
 
     void received(ByteBuf bytes) {
         frames.scan(bytes);
-        keepAlive.received();
+        pings.received();
     }
 
     /// Counts what the socket has not accepted. HTTP/2 acknowledges frames also for a client that does not read.
@@ -66,7 +66,7 @@ final class ConnectionGuard implements AutoCloseable {
     @Override
     public void close() {
         timer.cancel(false);
-        keepAlive.close();
+        pings.close();
         graceful.close();
         output.close();
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Closes a connection without losing a call, with two GOAWAY frames (RFC 9113, section 6.8). The response to a ping
 /// shows that the calls that crossed the first one have arrived. For the connection's thread.
 final class GracefulClose extends Http2FrameListenerDecorator implements AutoCloseable {
-    // KeepAlive's pings have another number.
+    // Keepalive pings have another number.
     private static final long PING = 1;
     private static final int PING_SECONDS = 10;
 

@@ -2,7 +2,7 @@
 ///
 /// Jetty accepts, decrypts and counts a connection (`GrpcPort`). Netty sees it as one of its own (`EndPointChannel`),
 /// and speaks HTTP/2 on it (`Http2Codec`). gRPC adds headers (`CallHeaders`), a prefix per message (`ArrivedFrames`)
-/// and rules for pings (`KeepAlive`). Other modules see messages, futures and refusals (`Services`), but not Netty.
+/// and rules for pings (`PingRules`). Other modules see messages, futures and refusals (`Services`), but not Netty.
 ///
 /// "The connection's thread" is whichever thread runs its `SharedLoop` at that moment.
 ///

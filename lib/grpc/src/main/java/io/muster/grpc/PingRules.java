@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// gRPC's keepalive rules for one connection: it pings a silent client, and disconnects one that does not respond or
 /// pings too often. For the connection's thread.
-final class KeepAlive extends Http2FrameListenerDecorator implements AutoCloseable {
+final class PingRules extends Http2FrameListenerDecorator implements AutoCloseable {
     private static final int EARLY_PINGS_MAX = 2;
     // Keeps the arithmetic in nanoseconds from overflowing.
     private static final Duration LONGEST = Duration.ofDays(3650);
@@ -31,7 +31,7 @@ final class KeepAlive extends Http2FrameListenerDecorator implements AutoCloseab
     private long outputAtLastPing = Long.MIN_VALUE;
     private int earlyPings;
 
-    private KeepAlive(ChannelHandlerContext context, ClientPolicy policy, StreamWriter writer, Runnable disconnect) {
+    private PingRules(ChannelHandlerContext context, ClientPolicy policy, StreamWriter writer, Runnable disconnect) {
         super(((Http2ConnectionHandler) context.handler()).decoder().frameListener());
         this.http2 = (Http2ConnectionHandler) context.handler();
         this.context = context;
@@ -41,14 +41,14 @@ final class KeepAlive extends Http2FrameListenerDecorator implements AutoCloseab
     }
 
     /// @param context of the HTTP/2 handler, which has read nothing yet
-    static KeepAlive install(
+    static PingRules install(
             ChannelHandlerContext context, ClientPolicy policy, StreamWriter writer, Runnable disconnect) {
-        KeepAlive keepAlive = new KeepAlive(context, policy, writer, disconnect);
-        keepAlive.http2.decoder().frameListener(keepAlive);
+        PingRules pings = new PingRules(context, policy, writer, disconnect);
+        pings.http2.decoder().frameListener(pings);
         if (policy.pingInterval().isPositive() && policy.pingTimeout().isPositive()) {
-            keepAlive.pingIfSilent();
+            pings.pingIfSilent();
         }
-        return keepAlive;
+        return pings;
     }
 
     /// Notes that the client has sent something.
