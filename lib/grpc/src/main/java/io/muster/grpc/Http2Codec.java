@@ -2,6 +2,8 @@ package io.muster.grpc;
 
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -19,11 +21,15 @@ final class Http2Codec extends AbstractHttp2ConnectionHandlerBuilder<Http2Connec
     // What a stream sends in one turn, while others wait.
     private static final int TURN_BYTES = 16 << 10;
 
-    private Http2Codec() {}
+    private final GrpcPort.Limits limits;
+
+    private Http2Codec(GrpcPort.Limits limits) {
+        this.limits = limits;
+    }
 
     static Http2ConnectionHandler newHandler(GrpcPort.Limits limits) {
         int resets = limits.policy().strict() ? RESETS_MAX : 0;
-        return new Http2Codec()
+        return new Http2Codec(limits)
                 .connection(newConnection(limits.calls()))
                 .initialSettings(new Http2Settings()
                         .initialWindowSize(ReceiveWindows.STREAM_BYTES)
@@ -42,7 +48,22 @@ final class Http2Codec extends AbstractHttp2ConnectionHandlerBuilder<Http2Connec
     @Override
     protected Http2ConnectionHandler build(
             Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
-        return new Http2ConnectionHandler(decoder, encoder, settings) {};
+        // Only the builder's own decoder can limit the rate of resets.
+        return new Http2ConnectionHandler(
+                limits.policy().strict() ? decoder : lenientDecoder(encoder), encoder, settings) {};
+    }
+
+    private Http2ConnectionDecoder lenientDecoder(Http2ConnectionEncoder encoder) {
+        Http2Connection connection = encoder.connection();
+        return new DefaultHttp2ConnectionDecoder(
+                connection,
+                encoder,
+                new LenientFrameReader(
+                        connection, new DefaultHttp2HeadersDecoder(isValidateHeaders(), limits.headerBytes())),
+                promisedRequestVerifier(),
+                isAutoAckSettingsFrame(),
+                isAutoAckPingFrame(),
+                isValidateHeaders());
     }
 
     private static Http2Connection newConnection(int streams) {

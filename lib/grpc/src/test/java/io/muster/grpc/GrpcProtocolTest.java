@@ -91,6 +91,17 @@ class GrpcProtocolTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(bytes = {Http2FrameTypes.RST_STREAM, Http2FrameTypes.WINDOW_UPDATE})
+    void frameOfAStreamThatWasNeverOpenedIsIgnored(byte type) throws Exception {
+        run(RARE_PINGS, (_, client) -> {
+            int call = client.open(ECHO);
+            client.frame(type, 0, call + 2, new byte[] {0, 0, 0, 8});
+            client.data(call, message(1), true);
+            assertEquals("OK", client.outcome(call));
+        });
+    }
+
     @Test
     void statusTextIsPercentEncoded() throws Exception {
         run(RARE_PINGS, (port, client) -> {
