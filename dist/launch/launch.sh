@@ -67,9 +67,11 @@ add_native_crypto() {
 }
 
 # Prefers the AOT cache from generate-cache, which also has profiles. It was made for a member's class path and the
-# parallel collector, and the JVM refuses it beside any option for archives.
+# parallel collector, and the JVM refuses it beside any option for archives. A file of options may contain one.
 use_aot_cache() {
-    case $given_options in *-Xshare* | *Shared* | *Archive* | *ClassList* | *Use*GC*) return ;; esac
+    case $given_options in
+    *-Xshare* | *Shared* | *Archive* | *ClassList* | *Use*GC* | *" @"* | *VMOptionsFile=* | *-XX:Flags=*) return ;;
+    esac
     if [ -n "$archive" ] && [ "${MUSTER_AOT_CACHE:-}" != off ] && [ -e "$home/cds/build-id" ]; then
         read -r build <"$home/cds/build-id"
         [ -r "$home/cds/member-$build.aot" ] || return 0
@@ -103,7 +105,7 @@ jvm_options="$jvm_options -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50"
 # A request allocates hundreds of small objects, which compact headers make a sixth smaller.
 jvm_options="$jvm_options -XX:+UseCompactObjectHeaders"
 
-given_options=" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MUSTER_JAVA_OPTS:-} "
+given_options=" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MUSTER_JAVA_OPTS:-} ${_JAVA_OPTIONS:-} "
 
 # The JVM refuses an archive beside the user's own AOT cache.
 case $given_options in *-XX:AOTCache* | *-XX:AOTMode* | *-XX:AOTConfiguration*) archive= ;; esac

@@ -221,9 +221,14 @@ class LaunchersIT {
 
         Files.writeString(cds.resolve("build-id"), "1\n");
         assertTrue(usesAotCache(program, ""));
-        for (String option : List.of("-Xshare:auto", "-XX:+UseSerialGC", "-XX:AOTMode=off")) {
+        Path file = Files.writeString(directory.resolve("options"), "-Xshare:auto\n");
+        for (String option : List.of(
+                "-Xshare:auto", "-XX:+UseSerialGC", "-XX:AOTMode=off", "@" + file, "-XX:VMOptionsFile=" + file)) {
             assertFalse(usesAotCache(program, option), option);
         }
+        Command last = Command.run(
+                directory, Map.of("_JAVA_OPTIONS", "-Xshare:off"), List.of(program.toString(), "--version"));
+        assertEquals(0, last.exitCode(), last.output());
         Files.writeString(cds.resolve("build-id"), "2\n");
         assertFalse(usesAotCache(program, ""), "the cache of another build");
     }
