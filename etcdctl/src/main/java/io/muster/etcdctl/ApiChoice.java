@@ -65,10 +65,13 @@ record ApiChoice(Subcommand command, V3Line v3) {
         if (!probe.use().has(Fact.V3_KEYS) || probe.inV2(read, false) != Lookup.FOUND) {
             return;
         }
-        boolean secured = probe.use().has(Fact.V3_AUTH);
-        if (secured || probe.inV3(v3.subject(), true) == Lookup.FOUND) {
+        Lookup found = probe.inV3(v3.subject(), true);
+        // While both APIs have the same users, v3's authentication is reported as v2's.
+        boolean secured = probe.use().has(Fact.V3_AUTH)
+                || (probe.use().has(Fact.UNDECIDED) && probe.use().has(Fact.V2_AUTH));
+        if (found == Lookup.FOUND || (found == Lookup.UNKNOWN && secured)) {
             v3.terminal()
-                    .printError("Warning: this is the v2 key, and v3 " + (secured ? "may have" : "has")
+                    .printError("Warning: this is the v2 key, and v3 " + (found == Lookup.FOUND ? "has" : "may have")
                             + " another of that name; set ETCDCTL_API to 2 or 3");
         }
     }

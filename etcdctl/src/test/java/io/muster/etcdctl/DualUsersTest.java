@@ -178,6 +178,17 @@ class DualUsersTest {
         assertTrue(missing.err().contains("ETCDCTL_API=3"), missing.err());
     }
 
+    @Test
+    void getWarnsOfAKeyThatTheSharedAuthenticationHides() throws Exception {
+        ok("user add root:pw", "auth enable", V2 + "set foo guest");
+        assertEquals(0, v3("--user root:pw put foo root").exitCode());
+
+        CommandLine read = run("get foo", "");
+
+        assertEquals("guest\n", read.out());
+        assertTrue(read.err().contains("v3 may have another of that name"), read.err());
+    }
+
     private void ok(String... lines) throws Exception {
         for (String line : lines) {
             CommandLine result = run(line, "");
