@@ -1,13 +1,20 @@
 # Called by the build: links the Java runtime that the image's launchers prefer to any JDK of the machine. It holds what
 # our programs and their libraries use and nothing else; a class of another module would be missed at run time only,
 # which is why the suites that run the image run it with this runtime.
-# $1: the image
+# $1: the image. For another platform, $2 is its JDK, and the rest is the command that runs that JDK's jlink.
 set -eu
-. "$1/launch/find-jdk.sh"
-jdk=$(find_jdk)
+image=$1
+if [ $# -gt 1 ]; then
+    jdk=$2
+    shift 2
+else
+    . "$image/launch/find-jdk.sh"
+    jdk=$(find_jdk)
+    set -- "$jdk/bin/jlink"
+fi
 modules=java.base,java.instrument,java.logging,java.management,java.naming,java.net.http,java.xml
 modules=$modules,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported
-runtime=$1/runtime
+runtime=$image/runtime
 
 # linking takes seconds, and a new runtime makes every class-data archive useless
 made_of="$modules $(cat "$0") $(cat "$jdk/release")"
@@ -15,7 +22,7 @@ if [ -e "$runtime/made-of" ] && [ "$(cat "$runtime/made-of")" = "$made_of" ]; th
     exit 0
 fi
 rm -rf "$runtime"
-if [ -x "$jdk/bin/jlink" ] && "$jdk/bin/jlink" --add-modules "$modules" --vm=server --compress=zip-6 \
+if [ -x "$jdk/bin/jlink" ] && "$@" --add-modules "$modules" --vm=server --compress=zip-6 \
     --no-header-files --no-man-pages --output "$runtime"; then
     printf '%s\n' "$made_of" >"$runtime/made-of"
 else
