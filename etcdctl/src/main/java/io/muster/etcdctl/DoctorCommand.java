@@ -7,6 +7,7 @@ import io.muster.client.ExitCode;
 import io.muster.client.HttpRequest;
 import io.muster.client.socket.HttpResponse;
 import io.muster.common.bytes.JsonWriter;
+import io.muster.common.os.Manual;
 import io.muster.common.os.MemberRefusal;
 import io.muster.common.os.Reason;
 import io.muster.common.tls.TlsAdvice;
@@ -322,15 +323,15 @@ final class DoctorCommand {
                     .open()
                     .member("errors", verdict.errors())
                     .member("warnings", warnings)
-                    .member("findings", findings, (out, finding) -> finding.writeTo(out))
-                    .member("notes", verdict.notes(), (out, note) -> note.writeAsNote(out))
+                    .member("findings", findings, (out, finding) -> write(out, finding.severity(), finding))
+                    .member("notes", verdict.notes(), (out, note) -> write(out, Diagnosis.NOTE, note))
                     .member("promise")
                     .raw(Boolean.toString(verdict.isPromise()));
             terminal.printLine(new String(json.close().toByteArray(), StandardCharsets.UTF_8));
             return;
         }
         findings.forEach(finding -> print(finding.severity(), finding));
-        verdict.notes().forEach(note -> print("note", note));
+        verdict.notes().forEach(note -> print(Diagnosis.NOTE, note));
         if (findings.isEmpty()) {
             terminal.printLine(verdict.isPromise() ? "no problems found" : "no problems found, but no fault tolerance");
         } else {
@@ -341,6 +342,17 @@ final class DoctorCommand {
     private void print(String severity, Problem finding) {
         terminal.printLine(severity + ": " + finding.problem().replaceAll("\\p{Cc}", " "));
         terminal.printLine("  remedy: " + finding.remedy().replaceAll("\\p{Cc}", " "));
+        terminal.printLine("  runbook: " + runbook(finding));
+    }
+
+    private static void write(JsonWriter json, String severity, Problem finding) {
+        finding.writeFields(json.open(), severity)
+                .member("runbook", runbook(finding))
+                .close();
+    }
+
+    private static String runbook(Problem finding) {
+        return Manual.page(Runbooks.of(finding.check()));
     }
 
     private static Map<String, Diagnosis> views(List<Visit> visits) {

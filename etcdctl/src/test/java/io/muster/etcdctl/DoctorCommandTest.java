@@ -90,16 +90,35 @@ class DoctorCommandTest {
         assertEquals(HEALTHY, doctor(member(unchecked(List.of())), "--strict"));
         assertEquals(0, doctor(warned).exitCode());
         assertEquals(5, doctor(warned, "--strict").exitCode());
-        assertEquals(
-                new CommandLine(
-                        0, "note: the text\n  remedy: the remedy\nno problems found, but no fault tolerance\n", ""),
-                doctor(small));
+        assertEquals(new CommandLine(0, """
+                        note: the text
+                          remedy: the remedy
+                          runbook: docs/runbooks/diagnose.md
+                        no problems found, but no fault tolerance
+                        """, ""), doctor(small));
         assertEquals(5, doctor(small, "--strict").exitCode());
         String json = CommandLine.run(Map.of(), "", List.of("--endpoints=" + small, "-o", "json", "doctor"))
                 .out();
         assertTrue(
                 json.matches("(?s)\\{\"errors\":0,\"warnings\":0,\"findings\":\\[].*\"note\".*\"promise\":false}\n"),
                 json);
+    }
+
+    @Test
+    void jsonNamesTheRunbookOfEachFindingAndNote() throws IOException {
+        var finding = new Problem(true, "quota", "a", "full", "compact");
+        var note = new Problem(false, "fault-tolerance", "", "alone", "add two");
+        String url = member(view(List.of(finding), List.of(note), Scope.SURVIVAL));
+
+        assertEquals(
+                """
+                {"errors":1,"warnings":0,"findings":[{"severity":"error","check":"quota","member":"a",\
+                "problem":"full","remedy":"compact","runbook":"docs/runbooks/quota.md"}],\
+                "notes":[{"severity":"note","check":"fault-tolerance","member":"",\
+                "problem":"alone","remedy":"add two","runbook":"docs/runbooks/voters.md"}],"promise":false}
+                """,
+                CommandLine.run(Map.of(), "", List.of("--endpoints=" + url, "-o", "json", "doctor"))
+                        .out());
     }
 
     @Test
@@ -163,7 +182,8 @@ class DoctorCommandTest {
         assertEquals(
                 new CommandLine(
                         5,
-                        "error: a job has died (proxy " + url + ")\n  remedy: restart it\nerrors: 1, warnings: 0\n",
+                        "error: a job has died (proxy " + url + ")\n  remedy: restart it\n"
+                                + "  runbook: docs/runbooks/background-job.md\nerrors: 1, warnings: 0\n",
                         ""),
                 doctor(url));
     }

@@ -41,6 +41,9 @@ public record Diagnosis(
     /// The check of a member whose rehearsal of a replacement has no result yet.
     public static final String HEALING_INCOMPLETE = "healing-incomplete";
 
+    /// The severity of the entries of [#notes].
+    public static final String NOTE = "note";
+
     /// The parts of the promise of `no problems found` that a member has checked.
     public enum Scope {
         /// The member runs a release up to 0.3.0.
@@ -71,22 +74,13 @@ public record Diagnosis(
             return new Problem(error, check, member, problem + " (" + servers + ")", remedy);
         }
 
-        public void writeTo(JsonWriter json) {
-            write(json, severity());
-        }
-
-        public void writeAsNote(JsonWriter json) {
-            write(json, "note");
-        }
-
-        private void write(JsonWriter json, String severity) {
-            json.open()
-                    .member("severity", severity)
+        /// Writes the fields into an open object.
+        public JsonWriter writeFields(JsonWriter json, String severity) {
+            return json.member("severity", severity)
                     .member("check", check)
                     .member("member", member)
                     .member("problem", problem)
-                    .member("remedy", remedy)
-                    .close();
+                    .member("remedy", remedy);
         }
     }
 
@@ -103,8 +97,10 @@ public record Diagnosis(
                 .member("quorum")
                 .raw(Boolean.toString(quorum))
                 .member("clientURLs", clientUrls, JsonWriter::string)
-                .member("findings", findings, (json, finding) -> finding.writeTo(json))
-                .member("notes", notes, (json, note) -> note.writeAsNote(json))
+                .member("findings", findings, (json, finding) -> finding.writeFields(json.open(), finding.severity())
+                        .close())
+                .member("notes", notes, (json, note) -> note.writeFields(json.open(), NOTE)
+                        .close())
                 .member("scope", scope.name().toLowerCase(Locale.ROOT))
                 .close()
                 .toByteArray();
@@ -144,7 +140,7 @@ public record Diagnosis(
         Map<String, String> fields = new TreeMap<>();
         Json.members("finding", object, (json, name) -> keep(json, name, fields));
         return new Problem(
-                !List.of("warning", "note").contains(field(fields, "severity")),
+                !List.of("warning", NOTE).contains(field(fields, "severity")),
                 field(fields, "check"),
                 field(fields, "member"),
                 field(fields, "problem"),
