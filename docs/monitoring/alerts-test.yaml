@@ -34,6 +34,15 @@ tests:
         exp_samples:
           - {labels: '{alertname="MemberDown",instance="c"}', value: 1}
           - {labels: '{alertname="PeerUnreachable",Remote="c3"}', value: 1}
+    alert_rule_test:
+      - alertname: MemberDown
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {job: store, instance: c, severity: warning}
+            exp_annotations:
+              summary: c has been down for 5 minutes
+              action: Restart or replace the member before another one fails.
+              runbook_url: file:///opt/muster/manual/docs/runbooks/member-down.html
 
   - name: all members dead since before Prometheus started
     interval: 1m
