@@ -26,8 +26,8 @@ public enum Feature {
     V3_WRITE_RULES(4, "[alarm rules and responses of any size for writes](../reference/formats.md#log-entries)"),
 
     MEMORY_QUORUM(5, "[writes while a minority is short of memory](../reference/limits.md#memory)"),
-    REPAIR_VOTES(5, "[votes of a member under repair](../../../../../../../../../docs/runbooks/damaged-file.md)"),
-    PROVISIONAL_VOTER(5, "[confirmation of an added member](../../../../../../../../../docs/runbooks/confirm-new-member.md)"),
+    REPAIR_VOTES(5, "[votes of a member under repair](../runbooks/damaged-file.md)"),
+    PROVISIONAL_VOTER(5, "[confirmation of an added member](../runbooks/confirm-new-member.md)"),
     RETIREMENT(5, "the [termination hook](../machines/lifecycle.md#retire-a-machine)"),
     /// Members of earlier releases would serve beside a successor.
     AUTOMATIC_RESTORE(5, "a restore without a command"),
