@@ -22,6 +22,7 @@ final class ConditionMeters implements MeterBinder {
                     Stream.of(Exposure.values()).map(each -> each.warning().check()),
                     Stream.of(
                             ConditionList.THREAD,
+                            "audit",
                             "backup-age",
                             "backup-conflict",
                             "backup-target",
@@ -29,6 +30,7 @@ final class ConditionMeters implements MeterBinder {
                             CertificateFindings.SECRET_CHECK,
                             "copy",
                             "duplicate-name",
+                            "reserved-keys",
                             OTHER))
             .flatMap(each -> each)
             .collect(Collectors.toUnmodifiableSet());
