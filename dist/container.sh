@@ -14,6 +14,15 @@ context=$(mktemp -d)
 trap 'rm -rf "$context"' EXIT INT TERM
 root=$context/root
 umask 022
+
+# Adds the copyright file of the Debian package that a file of this machine comes from. dpkg may list it without /usr.
+copy_notice() {
+    file=$(readlink -f "$1")
+    package=$(dpkg-query --search "$file" "${file#/usr}" 2>/dev/null | sed -n '/^diversion /!{s/:.*//p;q}')
+    notice=/usr/share/doc/$package/copyright
+    [ ! -e "$notice" ] || install -D -m 644 "$notice" "$root$notice"
+}
+
 mkdir -p "$root/opt" "$root/usr/bin" "$root/usr/local/bin" "$root/etc" "$root/proc" "$root/dev" "$root/sys" "$root/var/etcd"
 ln -s usr/bin "$root/bin"
 # where etcd's own images have them, for command lines that say so
@@ -28,6 +37,7 @@ done
 chmod 755 "$root"/usr/bin/*
 for program in bash sh readlink cat sleep stat setpriv; do
     cp -L "$(command -v "$program")" "$root/usr/bin/$program"
+    copy_notice "$(command -v "$program")"
 done
 
 # what the loader finds for them here, at the same places
@@ -38,6 +48,7 @@ find "$root/usr/bin" "$root/opt/muster/runtime/bin" "$root/opt/muster/runtime/li
     while read -r library; do
         mkdir -p "$root$(dirname "$library")"
         cp -L "$library" "$root$library"
+        copy_notice "$library"
     done
 
 echo 'hosts: files dns' >"$root/etc/nsswitch.conf"

@@ -160,6 +160,22 @@
               <outputDirectory>${image}/lib/conscrypt</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <id>licenses</id>
+            <phase>package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <excludeGroupIds>io.muster</excludeGroupIds>
+              <includes>META-INF/*LICENSE*,META-INF/*NOTICE*,META-INF/license*/*,LICENSE*,NOTICE*</includes>
+              <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+              <outputDirectory>${image}/licenses</outputDirectory>
+              <overWriteReleases>true</overWriteReleases>
+              <silent>true</silent>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -176,6 +192,7 @@
             <configuration>
               <target>
                 <delete dir="${image}/lib"/>
+                <delete dir="${image}/licenses"/>
                 <delete file="${image}/built"/>
               </target>
             </configuration>
@@ -203,6 +220,21 @@
                 <symlink link="${image}/bin/etcd" resource="keyspace-server" overwrite="true"/>
                 <symlink link="${image}/bin/etcd2" resource="keyspace-server" overwrite="true"/>
                 <symlink link="${image}/bin/coreos-cloudinit" resource="node-agent" overwrite="true"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>manual</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="sh" failonerror="true">
+                  <arg value="${project.basedir}/manual/build.sh"/>
+                  <arg value="${image}/manual"/>
+                </exec>
               </target>
             </configuration>
           </execution>
@@ -265,6 +297,26 @@
       <id>sbom</id>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
+                <configuration>
+                  <includedScopes>compile,runtime</includedScopes>
+                  <excludedGroups>io\.muster</excludedGroups>
+                  <fileTemplate>${project.basedir}/third-party.ftl</fileTemplate>
+                  <outputDirectory>${image}</outputDirectory>
+                  <failOnMissing>true</failOnMissing>
+                  <force>true</force>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>

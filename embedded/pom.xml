@@ -97,7 +97,6 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>license-maven-plugin</artifactId>
-            <version>2.7.1</version>
             <executions>
               <execution>
                 <phase>prepare-package</phase>

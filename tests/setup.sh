@@ -1,8 +1,9 @@
-# Called by ./muster setup: installs what `./muster test --all`, the benchmarks and `./muster package` need.
+# Called by ./muster setup: installs what `./muster test --all`, the benchmarks and `./muster release` need.
 set -eu
 packages="chromium chromium-driver curl dbus-daemon debootstrap docker.io docker-compose etcd-client etcd-discovery
-    etcd-server gpg haproxy iproute2 nginx-light openssh-client openssh-server openssl patroni postgresql procps prometheus
-    python3 python3-etcd python3-idna ruby squashfs-tools strace systemd time vagrant wrk xz-utils"
+    etcd-server golang-etcd-server-dev golang-go gpg haproxy
+    iproute2 nginx-light openssh-client openssh-server openssl patroni postgresql procps prometheus
+    python3 python3-etcd python3-etcd3 python3-idna qemu-user ruby squashfs-tools strace systemd time vagrant wrk xz-utils"
 
 fail() {
     echo "./muster setup: $*" >&2
@@ -48,6 +49,7 @@ from_conda_forge() {
 }
 from_conda_forge weed seaweedfs
 from_conda_forge helm kubernetes-helm
+from_conda_forge mdbook mdbook
 
 wait $root_file_systems
 echo "ready for ./muster test --ci, --long and --all"

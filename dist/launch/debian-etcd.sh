@@ -129,7 +129,7 @@ revert() {
         as=
         [ -O "$mark" ] || as="setpriv $(stat -c '--reuid=%u --regid=%g' "$mark") --clear-groups"
         (cd / && ETCDCTL_API=2 $as "$home/bin/etcdctl" revert --data-dir "$1") ||
-            echo "etcd will refuse to start on $1; see docs/operate/migrate.md" >&2
+            echo "etcd will refuse to start on $1; see $home/manual/docs/operate/migrate.md" >&2
         return
     done
 }

@@ -34,7 +34,7 @@ keep_name() {
 launch() {
     main=$1
     shift
-    set -- "-Dmuster.program=$program" -cp "$class_path" "$main" "$@"
+    set -- "-Dmuster.program=$program" "-Dmuster.manual=$home/manual" -cp "$class_path" "$main" "$@"
     [ ! -e "$archive" ] || set -- "-XX:$archive_option=$archive" -Xlog:aot=off -Xlog:cds=off "$@"
     # shellcheck disable=SC2086 # several options in one variable are meant to be split
     become "$java_home/bin/java" $jvm_options ${library_path:+"-Djava.library.path=$library_path"} ${MUSTER_JAVA_OPTS:-} "$@"

@@ -1,6 +1,7 @@
 package io.muster.etcdctl;
 
 import io.muster.client.Endpoint;
+import io.muster.common.os.Manual;
 import io.muster.common.os.MemberRefusal;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import java.io.IOException;
@@ -19,13 +20,14 @@ record StoppedMemberCheck(Path file) {
             String saved = Files.readString(file);
             InetAddress address = InetAddress.getByName(silent.host());
             return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null
-                    ? Optional.of(
-                            new Problem(
-                                    true,
-                                    "local-member",
-                                    "",
-                                    MemberRefusal.describe(saved),
-                                    "give a cloned machine its own machine ID and an empty data directory (docs/machines/fleet.md); after a removal, run node-agent join"))
+                    ? Optional.of(new Problem(
+                            true,
+                            "local-member",
+                            "",
+                            MemberRefusal.describe(saved),
+                            "give a cloned machine its own machine ID and an empty data directory ("
+                                    + Manual.page("docs/machines/fleet.md")
+                                    + "); after a removal, run node-agent join"))
                     : Optional.empty();
         } catch (IOException e) {
             // Usually the file does not exist. The endpoint has its own finding in any case.

@@ -1,6 +1,7 @@
 package io.muster.discovery.backend;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.common.os.Manual;
 import io.muster.consensus.MemberRole;
 import io.muster.consensus.RaftStatus;
 import io.muster.discovery.registry.Token;
@@ -58,7 +59,8 @@ final class EmbeddedBackend implements Backend {
 
     // The member's own remedies are those of etcd.
     private static final String ADVICE = "A discovery server has no member commands and no --force-new-cluster; to"
-            + " replace it or to recover its tokens, see \"Repair the embedded store\" in docs/machines/discovery.md";
+            + " replace it or to recover its tokens, see \"Repair the embedded store\" in "
+            + Manual.page("docs/machines/discovery.md");
 
     private static final Duration START_LIMIT = Duration.ofSeconds(15);
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);

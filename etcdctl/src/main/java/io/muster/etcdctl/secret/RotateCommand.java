@@ -7,6 +7,7 @@ import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
 import io.muster.common.etcd.ClusterSecret;
 import io.muster.common.flags.Flag;
+import io.muster.common.os.Manual;
 import io.muster.common.os.Reason;
 import io.muster.common.secret.Rotation;
 import io.muster.common.secret.Rotation.Stage;
@@ -44,7 +45,7 @@ public final class RotateCommand {
             Flag.toggle("force", "with --finish or --abort: continue although clients would be cut off");
     // Lets servers replace their links and local certificates, and requests on older connections end.
     private static final Duration SETTLING = Duration.ofSeconds(2);
-    private static final String BY_HAND = "see \"Rotate by hand\" in docs/operate/rotation.md";
+    private static final String BY_HAND = "see \"Rotate by hand\" in " + Manual.page("docs/operate/rotation.md");
 
     private final Host host;
     private final boolean forced;

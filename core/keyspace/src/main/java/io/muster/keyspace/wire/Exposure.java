@@ -34,17 +34,18 @@ public enum Exposure {
     DROPPED_SECRET(
             "secret-dropped",
             "--cluster-secret-file has a secret that a rotation has dropped; the server refuses it, and its next start may fail",
-            "put the current secret into the file, and into whatever has written it (docs/operate/rotation.md)"),
+            "put the current secret into the file, and into whatever has written it (docs/operate/rotation.md in the manual)"),
     TRANSITION(
             "secret-transition",
             "--cluster-secret-transition allows connections without TLS, and joins without the secret",
-            "remove it once all URLs of the cluster are https (docs/operate/secret.md)");
+            "remove it once all URLs of the cluster are https (docs/operate/secret.md in the manual)");
 
     /// The header of `/v2/config/local/proxy` that lists the checks of a proxy's own exposures, separated by commas.
     public static final String PROXY_HEADER = "x-muster-exposures";
 
     private static final String FLEET = ", and so run a fleet unit as root on every machine that runs fleet";
-    private static final String SECRET = "use a cluster secret with only https URLs (docs/operate/secret.md)";
+    private static final String SECRET =
+            "use a cluster secret with only https URLs (docs/operate/secret.md in the manual)";
 
     private final String check;
     private final String problem;
