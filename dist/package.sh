@@ -1,6 +1,7 @@
 # Called by ./muster package: the image as an archive, a Debian package and a systemd system extension. The same image gives
 # the same bytes: names are sorted, owners are root, and every time is that of the commit, or the one that the build gave.
 # usage: package.sh IMAGE DIRECTORY [archive|debian|sysext]...    all formats by default
+# For an image of arm64/build.sh, MUSTER_HOST_IMAGE names one that runs on this machine.
 set -eu
 image=$1
 out=$2
@@ -25,6 +26,9 @@ b7) machine=arm64 architecture=arm64 systemd_architecture=arm64 ;;
     exit 1
     ;;
 esac
+system_libraries='libc6 (>= 2.31)'
+# That runtime is Debian 13's.
+[ -z "${MUSTER_HOST_IMAGE:-}" ] || system_libraries='libc6 (>= 2.38), zlib1g'
 version=$(basename "$image"/lib/node-agent-*.jar .jar)
 version=${version#node-agent-}
 export SOURCE_DATE_EPOCH="${SOURCE_DATE_EPOCH:-$(git -C "$here" log -1 --format=%ct)}"
@@ -86,6 +90,8 @@ debian() {
     rmdir "$root/opt/muster/systemd"
     mv "$root/opt/muster/LICENSE" "$root/usr/share/doc/muster/copyright"
     mv "$root/opt/muster/muster.cdx.json" "$root/usr/share/doc/muster/"
+    # Some systems delete /usr/share/doc, and messages name the manual's pages.
+    ln -s /opt/muster/manual /opt/muster/licenses /opt/muster/THIRD-PARTY.txt "$root/usr/share/doc/muster/"
     gzip -n -9 <"$here/../CHANGELOG.md" >"$root/usr/share/doc/muster/changelog.gz"
     cp -R --no-preserve=mode "$here/../examples" "$root/usr/share/doc/muster/"
     for page in "$here"/package/man/*.1; do
@@ -97,8 +103,8 @@ debian() {
     ln -s node-agent.1.gz "$root/usr/share/man/man1/coreos-cloudinit.1.gz"
     completions=$root/usr/share/bash-completion/completions
     mkdir -p "$completions" "$root/usr/share/zsh/vendor-completions"
-    "$image/bin/etcdctl" completion bash >"$completions/etcdctl"
-    "$image/bin/etcdctl" completion zsh >"$root/usr/share/zsh/vendor-completions/_etcdctl"
+    "${MUSTER_HOST_IMAGE:-$image}/bin/etcdctl" completion bash >"$completions/etcdctl"
+    "${MUSTER_HOST_IMAGE:-$image}/bin/etcdctl" completion zsh >"$root/usr/share/zsh/vendor-completions/_etcdctl"
     # Changing one of these makes dpkg ask a question on every machine that has edited it.
     cp "$here"/package/default/* "$root/etc/default/"
     (cd "$root" && find etc -type f | LC_ALL=C sort | sed 's,^,/,') >"$root/DEBIAN/conffiles"
@@ -148,7 +154,7 @@ Package: muster
 Version: $(debian_version)
 Architecture: $architecture
 Maintainer: Muster <muster@localhost>
-Depends: libc6 (>= 2.31), libgcc-s1, libstdc++6 (>= 7), passwd
+Depends: $system_libraries, libgcc-s1, libstdc++6 (>= 7), passwd
 Recommends: systemd, dbus, sudo, openssh-server, openssh-client
 Conflicts: etcd, etcd-server, etcd-client
 Installed-Size: $(du -sk --apparent-size --exclude=DEBIAN "$root" | cut -f1)

@@ -40,6 +40,8 @@ class BuildScriptsTest {
             strings = {
                 "build",
                 "package",
+                "release",
+                "release 1.2.3",
                 "container",
                 "machine",
                 "test",
