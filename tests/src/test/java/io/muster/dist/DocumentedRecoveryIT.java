@@ -18,14 +18,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Types the runbooks of `docs/operate/recovery.md` as printed, with the mistakes that operators make.
+/// Types the main runbooks of `docs/runbooks` as printed, with the mistakes that operators make.
 @Tag("ci")
 class DocumentedRecoveryIT {
     private static final String PEER_TLS =
@@ -57,8 +55,10 @@ class DocumentedRecoveryIT {
 
     @Test
     void replacesAMember() throws IOException {
-        String doctor = printed("Diagnose").getFirst();
-        String join = printed("Replace a member").getFirst();
+        Runbook diagnose = Runbook.of("diagnose");
+        Runbook runbook = Runbook.of("replace-member");
+        String doctor = diagnose.command(0);
+        String join = runbook.command(2);
         cluster.bootstrap("etcd --join auto");
         assertTrue(cluster.v2(m1, "GET", "/metrics", "")
                 .body()
@@ -68,7 +68,9 @@ class DocumentedRecoveryIT {
         // The disk is only unmounted.
         m3.kill();
         m3.type("mv m3 unmounted");
-        m1.assertFails(doctor, "error: member m3 is unreachable");
+        diagnose.run(0, 5, m1::run);
+        diagnose.assertAllRun();
+        runbook.run(0, 5, m1::run);
         twin.settings.putAll(Map.of("ETCD_NAME", "m2", "CLIENT_URLS", m1.clientUrl()));
         twin.start(join);
         m3.assertFails(
@@ -96,41 +98,42 @@ class DocumentedRecoveryIT {
         assertTrue(Files.exists(m3.dataDir().resolve("member/identity")));
 
         // Two machines join under one name.
-        m3.loseDisk();
+        runbook.run(1, 0, m3::run);
         twin.settings.put("ETCD_NAME", "m3");
         m3.start("etcd --join auto");
-        twin.start(join);
+        twin.start(runbook, 2);
         cluster.write(m2);
         Eventually.await(
                 "one to give up",
                 Duration.ofMinutes(3),
                 () -> !m3.member().isAlive() || !twin.member().isAlive());
         cluster.assertIntact(List.of(m1, m2, twin.member().isAlive() ? twin : m3));
+        runbook.assertAllRun();
     }
 
     @Test
-    void recoversFromQuorumLoss() throws IOException {
-        List<String> steps = printed("Recover from quorum loss");
+    void recoversFromQuorumLoss() {
+        Runbook runbook = Runbook.of("quorum-loss");
         cluster.bootstrap("etcd");
-        m1.assertFails(steps.get(1), "in use by a running member");
+        m1.assertFails(runbook.command(1), "in use by a running member");
         m1.kill();
-        m1.assertFails(steps.get(1), "cannot tell whether a member runs");
-        m1.assertFails(steps.get(1) + PEER_TLS, " instead");
+        m1.assertFails(runbook.command(1), "cannot tell whether a member runs");
+        m1.assertFails(runbook.command(1) + PEER_TLS, " instead");
         m2.kill();
-        m3.assertFails(printed("Diagnose").getFirst(), "etcdctl recover --data-dir");
+        m3.assertFails(Runbook.of("diagnose").command(0), "etcdctl recover --data-dir");
         m3.type("kill -STOP " + m3.member().pid());
-        m1.assertFails(steps.get(1) + PEER_TLS, "cannot tell whether a member runs at " + m3.peerUrl());
+        m1.assertFails(runbook.command(1) + PEER_TLS, "cannot tell whether a member runs at " + m3.peerUrl());
         m3.kill();
 
         String files = m1.type("find m1 -type f | sort | xargs cksum");
-        assertTrue(m1.type(steps.get(0)).contains("last entry:  term "));
+        runbook.run(0, 0, m1::run);
         m1.assertFails("etcdctl recover --data-dir m1/member --yes", "is inside a data directory");
         assertEquals(files, m1.type("find m1 -type f | sort | xargs cksum"));
 
         // It is run on one survivor, and then twice on another, which takes precedence.
-        m2.type(steps.get(1));
-        m1.type(steps.get(1));
-        m1.type(steps.get(1));
+        runbook.run(1, 0, m2::run);
+        m1.type(runbook.command(1));
+        m1.type(runbook.command(1));
         m1.type("etcdctl recover --data-dir \"$(ls -d m1/backup-* | head -n 1)\" | grep 'v3 revision: 1[0-9]$'");
         m2.start("etcd");
         cluster.assertIntact(List.of(m2));
@@ -146,19 +149,20 @@ class DocumentedRecoveryIT {
         m3.loseDisk();
         m2.start("etcd");
         awaitFence(m2);
-        m1.assertFails(printed("Diagnose").getFirst(), "different clusters or histories");
+        m1.assertFails(Runbook.of("diagnose").command(0), "different clusters or histories");
         cluster.assertIntact(List.of(m1));
 
-        m2.loseDisk();
-        m2.start(steps.get(2));
-        m3.start(steps.get(2));
+        m2.kill();
+        runbook.run(2, 0, m2::run);
+        m2.start(runbook, 3);
+        m3.start(runbook, 3);
         cluster.write(m1);
-        cluster.assertIntact(all);
+        cluster.assertDone(runbook);
     }
 
     @Test
-    void salvagesADamagedMember() throws IOException {
-        List<String> steps = printed("Salvage a damaged member");
+    void salvagesADamagedMember() {
+        Runbook runbook = Runbook.of("salvage");
         String walDir = " --wal-dir m1-wal";
         m1.settings.put("ETCD_WAL_DIR", directory.resolve("m1-wal").toString());
         cluster.bootstrap("etcd");
@@ -167,14 +171,13 @@ class DocumentedRecoveryIT {
         m1.type("LC_ALL=C sed -i s/precious/qrecious/ m1-wal/*.log");
 
         String files = m1.type("find m1 m1-wal -type f | sort | xargs cksum");
-        m1.assertFails(steps.get(1), "use the previous --wal-dir");
-        m1.assertFails(printed("Recover from quorum loss").get(1) + walDir, ".log is damaged at offset");
-        Command listed = m1.run(steps.get(0) + walDir);
-        assertEquals(6, listed.exitCode(), listed::toString);
+        m1.assertFails(runbook.command(1), "use the previous --wal-dir");
+        m1.assertFails(Runbook.of("quorum-loss").command(1) + walDir, ".log is damaged at offset");
+        Command listed = runbook.run(0, 6, command -> m1.run(command + walDir));
         assertTrue(listed.output().contains("write of v3 key \"doomed\""), listed::toString);
         assertEquals(files, m1.type("find m1 m1-wal -type f | sort | xargs cksum"));
-        Command salvaged = m1.run(steps.get(1) + walDir);
-        assertEquals(6, salvaged.exitCode(), salvaged::toString);
+        runbook.run(1, 6, command -> m1.run(command + walDir));
+        runbook.assertAllRun();
         m1.type("grep -q qrecious m1-wal/backup-*/*.log");
 
         m1.start("etcd");
@@ -195,7 +198,8 @@ class DocumentedRecoveryIT {
 
     @Test
     void restoresAScheduledBackup() throws IOException {
-        String restore = printed("Restore a snapshot").getFirst();
+        Runbook runbook = Runbook.of("restore-snapshot");
+        String restore = runbook.command(0);
         String backUp = "MUSTER_BACKUP_DIR=saved MUSTER_BACKUP_KEEP=2 ETCDCTL_ENDPOINTS=" + m1.clientUrl() + " sh '"
                 + Image.current().program("etcd").resolveSibling("../launch/backup.sh") + "'";
         m2.type("mkdir -p wal/lost+found");
@@ -216,19 +220,19 @@ class DocumentedRecoveryIT {
         m1.assertFails("etcdctl snapshot restore keys.db --replace --data-dir m1", "--replace needs");
         m2.assertFails(restore, "pass the member's --wal-dir");
         m3.assertFails(restore + " --wal-dir wal", "holds a log that");
-        m1.type(restore);
+        runbook.run(0, 0, m1::run);
         m2.type(restore + " --wal-dir wal");
         m2.type(restore + " --wal-dir wal");
         assertTrue(m3.type(restore).contains("had no data to replace"));
         m1.type("test -f m1/backup-*/member/identity");
         all.forEach(machine -> machine.start("etcd"));
         cluster.write(m2);
-        cluster.assertIntact(all);
+        cluster.assertDone(runbook);
     }
 
     @Test
-    void changesAllAddresses() throws IOException {
-        String readdress = printed("Change all addresses").getFirst();
+    void changesAllAddresses() {
+        Runbook runbook = Runbook.of("change-addresses");
         cluster.bootstrap("etcd");
         Set<String> ids = Set.copyOf(cluster.members(m1).findValuesAsText("id"));
         all.forEach(RunbookMachine::kill);
@@ -245,10 +249,10 @@ class DocumentedRecoveryIT {
         String wrong = cluster.peers().replace(m3.peerUrl(), twin.peerUrl());
         m1.settings.put("NEW_PEERS", wrong);
         m3.settings.put("NEW_PEERS", wrong);
-        all.forEach(machine -> machine.type(readdress));
+        all.forEach(machine -> runbook.run(0, 0, machine::run));
         m3.assertFails("etcd", "run etcdctl readdress again");
         cluster.publishUrls();
-        m3.type(readdress);
+        runbook.run(0, 0, m3::run);
         all.forEach(machine -> machine.start("etcd"));
         cluster.write(m3);
         Eventually.await("the new URLs to be committed", Duration.ofMinutes(2), () -> all.stream()
@@ -256,20 +260,7 @@ class DocumentedRecoveryIT {
 
         all.forEach(RunbookMachine::kill);
         all.forEach(machine -> machine.start("etcd"));
-        cluster.assertIntact(all);
+        cluster.assertDone(runbook);
         assertEquals(ids, Set.copyOf(cluster.members(m1).findValuesAsText("id")));
-    }
-
-    static List<String> printed(String heading) throws IOException {
-        String section = Stream.of(
-                        Files.readString(Path.of("../docs/operate/recovery.md")).split("\n## ", -1))
-                .filter(text -> text.startsWith(heading + "\n"))
-                .findFirst()
-                .orElseThrow();
-        return Pattern.compile("```(.*?)```", Pattern.DOTALL)
-                .matcher(section)
-                .results()
-                .map(block -> block.group(1).strip())
-                .toList();
     }
 }

@@ -1,11 +1,9 @@
 package io.muster.dist;
 
 import static io.muster.dist.DocumentedRecoveryIT.awaitFence;
-import static io.muster.dist.DocumentedRecoveryIT.printed;
 
 import io.muster.common.tls.UnusableTls;
 import io.muster.testing.Eventually;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,13 +27,13 @@ class LostMajorityIT {
     }
 
     @Test
-    void reportsALostMajorityThatRunsBesideTheRecoveredCluster() throws IOException {
+    void reportsALostMajorityThatRunsBesideTheRecoveredCluster() {
         RunbookMachine m1 = cluster.machines.get(0);
         RunbookMachine m2 = cluster.machines.get(1);
         RunbookMachine m3 = cluster.machines.get(2);
         cluster.bootstrap("etcd");
         cluster.machines.forEach(RunbookMachine::kill);
-        m1.type(printed("Recover from quorum loss").get(1));
+        m1.type(Runbook.of("quorum-loss").command(1));
         m2.start("etcd");
         m3.start("etcd");
         cluster.v2(m2, "PUT", "/v2/keys/load/other-history?value=1", "");

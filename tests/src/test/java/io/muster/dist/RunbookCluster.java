@@ -111,6 +111,22 @@ final class RunbookCluster implements AutoCloseable {
         }
     }
 
+    /// Checks that a runbook has been followed to its end, and that `doctor` only warns of the short-lived
+    // certificates.
+    void assertDone(Runbook runbook) {
+        runbook.assertAllRun();
+        assertIntact(machines);
+        Eventually.await(
+                "no problems",
+                LIMIT,
+                () -> machines.getFirst().run("etcdctl --endpoints \"$CLIENT_URLS\" doctor"),
+                done -> done.exitCode() == 0
+                        && done.output()
+                                .lines()
+                                .filter(line -> line.startsWith("warning: "))
+                                .allMatch(line -> line.contains("expires")));
+    }
+
     /// The member list, with IDs and URLs.
     JsonNode members(RunbookMachine via) {
         return v2(via, "GET", "/v2/members", "").json().path("members");

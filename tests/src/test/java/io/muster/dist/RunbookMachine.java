@@ -93,6 +93,12 @@ final class RunbookMachine {
                 ServerProcess.start(name + "-" + ++starts, directory, settings, List.of("sh", "-c", "exec " + command));
     }
 
+    /// Starts the member with a step of a runbook.
+    void start(Runbook runbook, int step) {
+        start(runbook.command(step));
+        runbook.check(step, member().output());
+    }
+
     void kill() {
         if (member != null) {
             member.kill();

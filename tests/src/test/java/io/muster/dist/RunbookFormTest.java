@@ -1,0 +1,70 @@
+package io.muster.dist;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Every runbook is short, has the same parts, can be found, and is run by a test.
+class RunbookFormTest {
+    private static final int MAX_WORDS = 400;
+    private static final Pattern WORD = Pattern.compile("\\S+");
+    private static final Pattern FORM = Pattern.compile(
+            "# [^\n]+\n\n\\*\\*Symptom:\\*\\* .+\n\\*\\*What is lost:\\*\\* .+\n1\\. .+```sh\n.+"
+                    + "\n\n\\*\\*Done when\\*\\* ([^\n]+\n)+",
+            Pattern.DOTALL);
+    private static final Pattern USE = Pattern.compile("Runbook\\.of\\(\"([^\"]+)\"\\)");
+    private static final Set<String> TESTED = new HashSet<>();
+
+    @BeforeAll
+    static void readTests() throws IOException {
+        try (Stream<Path> files = Files.walk(Reactor.directory("tests").resolve("src/test/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                USE.matcher(Files.readString(file)).results().forEach(use -> TESTED.add(use.group(1)));
+            }
+        }
+    }
+
+    static List<String> runbooks() throws IOException {
+        try (Stream<Path> files = Files.list(Runbook.DIRECTORY)) {
+            return files.map(file -> String.valueOf(file.getFileName()).replace(".md", ""))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("runbooks")
+    void isShortAndHasAllParts(String name) throws IOException {
+        String page = Files.readString(Runbook.DIRECTORY.resolve(name + ".md"));
+        long words = WORD.matcher(page).results().count();
+
+        assertTrue(words <= MAX_WORDS, name + " has " + words + " words");
+        assertTrue(
+                FORM.matcher(page).matches(),
+                name + " needs a title, Symptom, What is lost, numbered steps with an sh block, and Done when");
+    }
+
+    @ParameterizedTest
+    @MethodSource("runbooks")
+    void isInTheIndex(String name) {
+        List<String> links = new MarkdownPage(Reactor.ROOT.resolve("docs/operate/recovery.md")).destinations();
+
+        assertTrue(links.contains("../runbooks/" + name + ".md"), "add " + name + " to docs/operate/recovery.md");
+    }
+
+    @ParameterizedTest
+    @MethodSource("runbooks")
+    void isRunByATest(String name) {
+        assertTrue(TESTED.contains(name), "no test runs " + name);
+    }
+}
