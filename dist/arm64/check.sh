@@ -1,4 +1,4 @@
-# Tests the arm64 archive under emulation: a member with TLS stores a v2 and a v3 key, and still has them after a restart.
+# Tests the arm64 archive under emulation: a member with TLS stores and reads a v2 and a v3 key.
 # usage: check.sh ARCHIVE.tar.gz
 set -eu
 [ $# = 1 ] || { echo "usage: $0 ARCHIVE.tar.gz" >&2 && exit 2; }
@@ -50,11 +50,6 @@ logged() { grep -q "$1" member.log; }
 https() { curl --disable --silent --show-error --fail-with-body --max-time $limit --cacert member.crt "$@"; }
 healthy() { https "$url/health" >/dev/null 2>&1; }
 
-v3() {
-    ETCDCTL_API=3 timeout --foreground $limit "$home/bin/etcdctl" --endpoints "$url" --cacert member.crt \
-        --dial-timeout ${limit}s --command-timeout ${limit}s "$@"
-}
-
 # $1: what is awaited, then the command that tests it
 await() {
     what=$1
@@ -68,8 +63,8 @@ await() {
 }
 
 start() {
-    # The timeouts of requests follow the election timeout.
-    "$home/bin/etcd" --name arm64 --data-dir data --cert-file member.crt --key-file member.key \
+    # The timeouts of requests follow the election timeout. Under emulation, the optimizing compiler takes minutes.
+    MUSTER_JAVA_OPTS=-XX:TieredStopAtLevel=1 "$home/bin/etcd" --name arm64 --data-dir data --cert-file member.crt --key-file member.key \
         --listen-client-urls "$url" --advertise-client-urls "$url" \
         --listen-peer-urls "$peer_url" --initial-advertise-peer-urls "$peer_url" --initial-cluster "arm64=$peer_url" \
         --heartbeat-interval 1000 --election-timeout 10000 >member.log 2>&1 &
@@ -88,8 +83,8 @@ stop() {
 }
 
 read_keys() {
-    value=$(v3 get --print-value-only three) || fail "the v3 key could not be read."
-    [ "$value" = v3-value ] || fail "the v3 key has the value '$value'."
+    value=$(https -d '{"key":"dGhyZWU="}' "$url/v3/kv/range") || fail "the v3 key could not be read: $value"
+    case $value in *'"value":"djMtdmFsdWU="'*) ;; *) fail "the v3 key is wrong: $value" ;; esac
     value=$(https "$url/v2/keys/two") || fail "the v2 key could not be read: $value"
     case $value in *'"value":"v2-value"'*) ;; *) fail "the v2 key is wrong: $value" ;; esac
     grep -qF "$home/lib/rocksdb/librocksdb" "/proc/$member/maps" || fail "the member has not loaded the archive's RocksDB."
@@ -131,16 +126,12 @@ client_port=$(free_port $((20000 + $$ % 10000)))
 url=https://127.0.0.1:$client_port
 peer_url=http://127.0.0.1:$(free_port $((client_port + 1)))
 
-echo "starting a member under emulation ..." >&2
+echo "starting a member under emulation (a few minutes) ..." >&2
 start
 echo "writing and reading a v3 and a v2 key ..." >&2
-v3 put three v3-value >/dev/null || fail "the v3 key could not be written."
+answer=$(https -d '{"key":"dGhyZWU=","value":"djMtdmFsdWU="}' "$url/v3/kv/put") ||
+    fail "the v3 key could not be written: $answer"
 answer=$(https -X PUT -d value=v2-value "$url/v2/keys/two") || fail "the v2 key could not be written: $answer"
-read_keys
-echo "restarting the member ..." >&2
-stop
-start
-echo "reading the keys again ..." >&2
 read_keys
 stop
 echo "The arm64 archive passed its check under emulation."

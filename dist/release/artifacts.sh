@@ -8,6 +8,10 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT INT TERM
 mkdir "$out"
 
+sh dist/arm64/build.sh "$image" "$work/arm64"
+# A JDK's trust store may be this machine's, with its private CAs. Debian's arm64 JDK has OpenJDK's own.
+cp -p "$work/arm64/runtime/lib/security/cacerts" "$image/runtime/lib/security/"
+
 echo "packing for x86-64"
 sh dist/package.sh "$image" "$out" archive debian sysext
 cp "$image/THIRD-PARTY.txt" "$out/"
@@ -37,7 +41,6 @@ helm template muster "$out/muster-$version.tgz" | grep -qF "image: \"muster:$ver
 }
 
 echo "packing for arm64"
-sh dist/arm64/build.sh "$image" "$work/arm64"
 MUSTER_HOST_IMAGE=$image sh dist/package.sh "$work/arm64" "$out" archive debian
 sh dist/arm64/check.sh "$out/muster-$version-linux-arm64.tar.gz"
 
