@@ -51,6 +51,9 @@ find "$root/usr/bin" "$root/opt/muster/runtime/bin" "$root/opt/muster/runtime/li
         copy_notice "$library"
     done
 
+# The copyright files refer to these.
+[ ! -d /usr/share/common-licenses ] || cp -R --parents /usr/share/common-licenses "$root"
+
 echo 'hosts: files dns' >"$root/etc/nsswitch.conf"
 printf 'root:x:0:0:root:/:/bin/sh\nmuster:x:10000:10000:Muster:/var/lib/etcd:/bin/sh\n' >"$root/etc/passwd"
 printf 'root:x:0:\nmuster:x:10000:\n' >"$root/etc/group"

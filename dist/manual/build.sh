@@ -9,9 +9,13 @@ mkdir -p "$out"
 out=$(cd "$out" && pwd)
 cd "$here/../.."
 
-# The pages, and the files that they link to.
-tar -cf - README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs examples \
-    dist/container/compose.yaml dist/helm/muster/values.yaml vagrant/user-data | tar -xf - -C "$out"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT INT TERM
+
+# The pages, and the files that they link to. Vagrant's user-data stays out, because users put secrets into it.
+tar -cf "$work/pages.tar" README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs examples \
+    dist/container/compose.yaml dist/helm/muster/values.yaml
+tar -xf "$work/pages.tar" -C "$out"
 
 command -v mdbook >/dev/null || {
     echo "the manual stays Markdown only: mdbook is missing (./muster setup installs it)." >&2
@@ -41,8 +45,6 @@ summary() {
     done
 }
 
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT INT TERM
 cp -R "$out" "$work/src"
 cp "$here/book.toml" "$work/"
 (export LC_ALL=C && summary) >"$work/src/SUMMARY.md"

@@ -1,5 +1,5 @@
 # Called by ./muster release, in the repository's root: checks that the commit can be released, and prints its version.
-# A snapshot is checked as the release that it leads to, so that every commit can rehearse one.
+# A snapshot is checked as the release that it leads to, as a rehearsal.
 # $1: the expected version or its tag, if any
 set -eu
 problems=0

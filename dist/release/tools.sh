@@ -5,7 +5,7 @@ set -eu
     exit 1
 }
 missing=
-for program in apt-get dpkg-deb mksquashfs docker helm mdbook qemu-aarch64 curl openssl; do
+for program in apt-get dpkg-deb mksquashfs docker helm mdbook qemu-aarch64 curl openssl ss; do
     command -v "$program" >/dev/null || missing="$missing $program"
 done
 [ -z "$missing" ] || {
