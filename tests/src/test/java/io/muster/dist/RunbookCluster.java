@@ -111,8 +111,7 @@ final class RunbookCluster implements AutoCloseable {
         }
     }
 
-    /// Checks that a runbook has been followed to its end, and that `doctor` only warns of the short-lived
-    // certificates.
+    /// Checks that a runbook was followed to its end, and that `doctor` warns only of expiring certificates.
     void assertDone(Runbook runbook) {
         runbook.assertAllRun();
         assertIntact(machines);
