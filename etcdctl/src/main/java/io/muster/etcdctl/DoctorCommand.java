@@ -6,8 +6,6 @@ import io.muster.client.Endpoint;
 import io.muster.client.ExitCode;
 import io.muster.client.HttpRequest;
 import io.muster.client.socket.HttpResponse;
-import io.muster.common.bytes.JsonWriter;
-import io.muster.common.os.Manual;
 import io.muster.common.os.MemberRefusal;
 import io.muster.common.os.Reason;
 import io.muster.common.tls.TlsAdvice;
@@ -18,7 +16,6 @@ import io.muster.keyspace.wire.Exposure;
 import io.muster.keyspace.wire.MalformedBytesException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -68,17 +65,6 @@ final class DoctorCommand {
         }
     }
 
-    /// The outcome. Without findings and notes, it is the promise.
-    private record Verdict(List<Problem> findings, List<Problem> notes) {
-        long errors() {
-            return findings.stream().filter(Problem::error).count();
-        }
-
-        boolean isPromise() {
-            return findings.isEmpty() && notes.isEmpty();
-        }
-    }
-
     /// @param guessed whether the endpoints are the default ones, of which a member may listen on only one
     DoctorCommand(Cluster cluster, boolean guessed, Terminal terminal) {
         this.guessed = guessed;
@@ -91,7 +77,7 @@ final class DoctorCommand {
         if (!List.of("simple", "json").contains(format)) {
             throw SnapshotCommands.fault("doctor has no output format '" + format + "'; use simple or json");
         }
-        Verdict verdict = examine();
+        DoctorVerdict verdict = examine();
         for (int attempt = 1;
                 attempt < ATTEMPTS
                         && verdict.findings().stream()
@@ -106,11 +92,11 @@ final class DoctorCommand {
             Thread.sleep(PAUSE);
             verdict = examine();
         }
-        print(verdict, format);
+        verdict.print(terminal, format);
         return (strict ? verdict.isPromise() : verdict.errors() == 0) ? ExitCode.OK : ExitCode.CLUSTER_UNHEALTHY;
     }
 
-    private Verdict examine() throws InterruptedException {
+    private DoctorVerdict examine() throws InterruptedException {
         List<String> given = cluster.endpoints().stream().map(Endpoint::url).toList();
         List<Visit> visits = guessed ? relevant(visit(given)) : visit(given);
         Map<String, Diagnosis> views = views(visits);
@@ -143,7 +129,7 @@ final class DoctorCommand {
                 .sorted(Comparator.comparing(finding -> !finding.error()))
                 .toList();
         // A member without a quorum may count the voters wrongly.
-        return new Verdict(
+        return new DoctorVerdict(
                 findings,
                 views.values().stream()
                         .filter(Diagnosis::quorum)
@@ -313,46 +299,6 @@ final class DoctorCommand {
                 .filter(finding ->
                         !merged.containsKey("histories") || !finding.check().equals("member-down"))
                 .toList();
-    }
-
-    private void print(Verdict verdict, String format) {
-        List<Problem> findings = verdict.findings();
-        long warnings = findings.size() - verdict.errors();
-        if (format.equals("json")) {
-            JsonWriter json = new JsonWriter()
-                    .open()
-                    .member("errors", verdict.errors())
-                    .member("warnings", warnings)
-                    .member("findings", findings, (out, finding) -> write(out, finding.severity(), finding))
-                    .member("notes", verdict.notes(), (out, note) -> write(out, Diagnosis.NOTE, note))
-                    .member("promise")
-                    .raw(Boolean.toString(verdict.isPromise()));
-            terminal.printLine(new String(json.close().toByteArray(), StandardCharsets.UTF_8));
-            return;
-        }
-        findings.forEach(finding -> print(finding.severity(), finding));
-        verdict.notes().forEach(note -> print(Diagnosis.NOTE, note));
-        if (findings.isEmpty()) {
-            terminal.printLine(verdict.isPromise() ? "no problems found" : "no problems found, but no fault tolerance");
-        } else {
-            terminal.printLine("errors: " + verdict.errors() + ", warnings: " + warnings);
-        }
-    }
-
-    private void print(String severity, Problem finding) {
-        terminal.printLine(severity + ": " + finding.problem().replaceAll("\\p{Cc}", " "));
-        terminal.printLine("  remedy: " + finding.remedy().replaceAll("\\p{Cc}", " "));
-        terminal.printLine("  runbook: " + runbook(finding));
-    }
-
-    private static void write(JsonWriter json, String severity, Problem finding) {
-        finding.writeFields(json.open(), severity)
-                .member("runbook", runbook(finding))
-                .close();
-    }
-
-    private static String runbook(Problem finding) {
-        return Manual.page(Runbooks.of(finding.check()));
     }
 
     private static Map<String, Diagnosis> views(List<Visit> visits) {
