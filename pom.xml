@@ -89,6 +89,7 @@
 
     <error-prone.version>2.43.0</error-prone.version>
     <nullaway.version>0.12.10</nullaway.version>
+    <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
     <palantir-java-format.version>2.80.0</palantir-java-format.version>
 
     <archunit.version>1.5.1</archunit.version>
@@ -918,7 +919,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
-          <version>2.7.1</version>
+          <version>${license-maven-plugin.version}</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>

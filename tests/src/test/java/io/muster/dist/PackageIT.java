@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class PackageIT {
     private static final Duration LIMIT = Duration.ofMinutes(10);
+    private static final Pattern LIBRARY =
+            Pattern.compile("(?m)^ {4}(?<group>[^: ]+):(?<artifact>[^: ]+):(?<version>\\S+)\n {8}(?<licenses>.*)");
 
     @TempDir
     private Path directory;
@@ -47,6 +51,32 @@ class PackageIT {
             assertTrue(listed.output().contains(" ./" + path), path);
         }
         assertFalse(listed.output().lines().anyMatch(line -> !line.contains(" root/root ")), "owners");
+    }
+
+    @Test
+    void everyLibraryComesWithItsLicenseText() throws IOException {
+        Path image = Image.current().home();
+        String notices = Files.readString(image.resolve("THIRD-PARTY.txt"));
+        List<String> headings =
+                notices.lines().filter(line -> line.startsWith("====")).toList();
+        List<MatchResult> libraries = LIBRARY.matcher(notices).results().toList();
+        assertFalse(libraries.isEmpty(), notices);
+
+        for (MatchResult library : libraries) {
+            String name = library.group("group") + ":" + library.group("artifact");
+            String licenses = library.group("licenses");
+            Path own = image.resolve("licenses/" + library.group("artifact") + "-" + library.group("version") + "-jar");
+            try (Stream<Path> files = Files.walk(own)) {
+                // The Apache License is Muster's own, and MIT-0 asks for no notice.
+                assertTrue(
+                        licenses.contains("Apache")
+                                || licenses.equals("MIT-0")
+                                || files.anyMatch(Files::isRegularFile)
+                                || headings.stream().anyMatch(heading -> heading.contains(name)),
+                        name + " needs a notice in dist/third-party.ftl");
+            }
+        }
+        assertTrue(notices.contains("Copyright (c) 2008 Google Inc.\n\nRedistribution and use"), notices);
     }
 
     @Test
