@@ -21,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A member without a snapshot, whose `--wal-dir` changes.
 class LogLocationTest {
@@ -141,6 +143,36 @@ class LogLocationTest {
         start(wal);
         data = copy.resolve("data");
         assertEquals(1, start(copy.resolve("wal")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"copy, false", "data/old, false", "data/backup, true"})
+    void aCopyRefusesTheLogOfAnOriginalThatHasBegunAnotherHistory(String path, boolean hasOwnLog) throws IOException {
+        start(wal);
+        saveHistory(data, 1);
+        Path original = data;
+        data = root.resolve(path);
+        DataDirCopy.make(original, wal, data, true);
+        if (!hasOwnLog) {
+            Directories.delete(data.resolve("member/wal"));
+            Files.copy(original.resolve("member/wal-dir"), data.resolve("member/wal-dir"));
+        }
+        saveHistory(data, 1);
+        DataDir.check(data, wal);
+
+        saveHistory(original, 2);
+        assertRefused(wal, "--wal-dir " + wal + " has the log of " + original);
+        // As after a restore, before the first start.
+        Files.delete(original.resolve("member/history"));
+        assertRefused(wal, "has another history than " + data);
+
+        Directories.delete(original.resolve("member"));
+        assertEquals(1, start(wal));
+    }
+
+    private static void saveHistory(Path dataDir, long id) throws IOException {
+        Files.writeString(
+                dataDir.resolve("member/history"), History.assigned(id).toText());
     }
 
     @Test

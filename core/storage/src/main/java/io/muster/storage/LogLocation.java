@@ -64,6 +64,9 @@ final class LogLocation {
         Path inside = MemberDir.find(dataDir, "wal");
         Path wanted = walDir != null ? walDir : inside;
         Optional<Path> saved = saved(MemberDir.find(dataDir, WAL_DIR));
+        if (walDir != null && saved.isEmpty()) {
+            checkNotOriginals(dataDir, walDir);
+        }
         Path last = saved.orElse(inside);
         Optional<Path> found = newestSegment(wanted, disk);
         Optional<Path> known = newestSegment(last, disk);
@@ -84,6 +87,38 @@ final class LogLocation {
                     + (saved.isPresent() ? "use the previous --wal-dir" : "omit --wal-dir")
                     + ", or stop the member and move the log files to "
                     + (walDir != null ? walDir : MemberDir.of(dataDir).resolve("wal")));
+        }
+    }
+
+    // A restore or a forced start keeps the IDs, so an earlier copy would accept the new log and mix both histories.
+    private static void checkNotOriginals(Path copy, Path walDir) throws IOException {
+        List<String> lines = linesOf(MemberDir.find(copy, WAL_DIR));
+        // The backup of a forced start names no original, but lies in it.
+        Path original = lines.isEmpty()
+                ? copy.toRealPath().resolve("..").normalize()
+                : Path.of(lines.getLast()).resolve("../..").normalize();
+        Optional<Path> log = saved(MemberDir.find(original, WAL_DIR)).filter(Files::exists);
+        if (log.isPresent()
+                && Files.exists(walDir)
+                && Files.isSameFile(log.get(), walDir)
+                && haveOtherHistories(copy, original)) {
+            throw new UnusableDataDir("--wal-dir " + walDir + " has the log of " + original + ", which has another"
+                    + " history than " + copy + "; name the log that was saved with the latter, or omit --wal-dir if"
+                    + " it is in its member/wal");
+        }
+    }
+
+    private static boolean haveOtherHistories(Path copy, Path original) {
+        try {
+            long id = DataDir.inspectHistory(copy).orElse(History.INHERITED).id();
+            return id != 0
+                    && id
+                            != DataDir.inspectHistory(original)
+                                    .orElse(History.INHERITED)
+                                    .id();
+        } catch (UnusableDataDir _) {
+            // A salvage must get past a damaged history.
+            return false;
         }
     }
 
@@ -153,14 +188,20 @@ final class LogLocation {
     }
 
     static Optional<Path> saved(Path file) throws IOException {
-        List<String> lines = Files.exists(file) ? textOf(file).lines().toList() : List.of();
-        if (lines.size() != 2 || !lines.stream().allMatch(LogLocation::isPath)) {
+        List<String> lines = linesOf(file);
+        if (lines.isEmpty()) {
             return Optional.empty();
         }
         // The saved log belongs to the original, which may have continued since it was copied.
         Path original = Path.of(lines.getLast());
         boolean isCopy = Files.exists(original) && !Files.isSameFile(original.getParent(), file.getParent());
         return isCopy ? Optional.empty() : Optional.of(Path.of(lines.getFirst()));
+    }
+
+    /// The two paths of [#text]; empty if the file is missing or damaged.
+    private static List<String> linesOf(Path file) throws IOException {
+        List<String> lines = Files.exists(file) ? textOf(file).lines().toList() : List.of();
+        return lines.size() == 2 && lines.stream().allMatch(LogLocation::isPath) ? lines : List.of();
     }
 
     // Damage in this file must not stop the member.
