@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.bench.Image;
 import io.muster.testing.TestJvm;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +54,18 @@ class ContainerUserIT {
         start("entrypoint /usr/local/bin/etcd --data-dir=/var/etcd/data");
 
         assertEquals("0", container.shell("stat -c %u /var/etcd/data/member"));
+    }
+
+    @Test
+    void offlineCommandsNameAMissingPermission() {
+        handle.start();
+        start("bash -c 'umask 077; exec etcd --data-dir=/private/data'");
+
+        for (String command : List.of("backup --backup-dir=/tmp/copy", "recover")) {
+            String output = container.shell("ETCDCTL_API=2 setpriv --reuid=10000 --regid=10000 --clear-groups etcdctl "
+                    + command + " --data-dir=/private/data 2>&1 || true");
+            assertTrue(output.contains("cannot read /private: permission denied, because it belongs to root"), output);
+        }
     }
 
     @Test

@@ -15,6 +15,8 @@ import io.muster.storage.DamagedData;
 import io.muster.storage.DataDir;
 import io.muster.storage.DataDirCopy;
 import io.muster.storage.DataSettings;
+import io.muster.storage.Directories;
+import io.muster.storage.MemberDir;
 import io.muster.storage.MemberIdentity;
 import io.muster.storage.Retention;
 import io.muster.storage.Scratch;
@@ -74,6 +76,7 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
             throws IOException {
         DataSettings data = new DataSettings(dataDir, walDir, Retention.DEFAULT, 0);
         if (!DataDir.isOurs(dataDir)) {
+            Directories.checkReadable(MemberDir.in(dataDir));
             Optional<EtcdContent> content = readOriginal(dataDir, walDir);
             if (content.isPresent()) {
                 EtcdContent found = content.get();

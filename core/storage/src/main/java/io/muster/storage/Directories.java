@@ -26,6 +26,20 @@ public final class Directories {
         }
     }
 
+    /// Fails if the directory is closed to this user, to whom it would look empty or missing.
+    public static void checkReadable(Path directory) throws IOException {
+        Path visible = directory;
+        while (!Files.exists(visible) && visible.getParent() != null) {
+            visible = visible.getParent();
+        }
+        boolean isAbove = !visible.equals(directory);
+        if (Files.isDirectory(visible) && !(Files.isExecutable(visible) && (isAbove || Files.isReadable(visible)))) {
+            throw new UnusableDataDir("cannot read " + visible + ": permission denied, because it belongs to "
+                    + Files.getOwner(visible).getName()
+                    + "; give the data to this user with chown -R, in a place that it can reach, or run as the owner");
+        }
+    }
+
     /// Deletes a directory with its content, if it exists.
     public static void delete(Path directory) throws IOException {
         empty(directory);

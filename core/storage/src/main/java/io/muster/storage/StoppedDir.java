@@ -40,6 +40,7 @@ public final class StoppedDir implements AutoCloseable {
     public static StoppedDir ofMember(Path dataDir) throws IOException {
         requireOwn(dataDir);
         if (!DataDir.isOurs(dataDir)) {
+            Directories.checkReadable(MemberDir.in(dataDir));
             throw new UnusableDataDir(dataDir + " has no member's data; mount its disk, or correct --data-dir");
         }
         return new StoppedDir(dataDir);

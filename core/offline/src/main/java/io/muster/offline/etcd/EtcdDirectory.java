@@ -3,6 +3,7 @@ package io.muster.offline.etcd;
 import io.muster.common.os.Reason;
 import io.muster.host.process.FileLocks;
 import io.muster.storage.DataDir;
+import io.muster.storage.Directories;
 import io.muster.storage.EtcdFiles;
 import io.muster.storage.MemberDir;
 import io.muster.storage.TakenOverDir;
@@ -56,8 +57,8 @@ record EtcdDirectory(List<Path> logs, List<Path> snapshots, Path snap) {
 
     /// The files that exist, however few.
     static EtcdDirectory list(Path dataDir, @Nullable Path walDir) throws IOException {
-        checkReadable(dataDir);
-        checkReadable(dataDir.resolve("member"));
+        Directories.checkReadable(dataDir);
+        Directories.checkReadable(dataDir.resolve("member"));
         Path snap = member(dataDir).resolve("snap");
         List<Path> logs = walDir == null ? List.of() : files(walDir, LOG);
         return new EtcdDirectory(
@@ -147,14 +148,6 @@ record EtcdDirectory(List<Path> logs, List<Path> snapshots, Path snap) {
 
     private static long index(Path file) {
         return Long.parseUnsignedLong(file.getFileName().toString().substring(17, 33), 16);
-    }
-
-    // What cannot be read looks as if it was not there.
-    private static void checkReadable(Path directory) throws IOException {
-        if (Files.isDirectory(directory) && !(Files.isReadable(directory) && Files.isExecutable(directory))) {
-            throw new UnusableDataDir("cannot read " + directory + ": permission denied; start this server as the user "
-                    + Files.getOwner(directory).getName());
-        }
     }
 
     private static List<Path> files(Path directory, Pattern names) throws IOException {
