@@ -4,7 +4,6 @@ import io.muster.common.os.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -36,6 +35,7 @@ import org.slf4j.LoggerFactory;
 /// @param authorities the authorities that may sign the other side's certificate; empty for those of the
 ///     machine
 public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path> authorities) implements TlsSource {
+    private static final String STAMPED = "fileKey,lastModifiedTime,size";
 
     public TlsFiles {
         if ((certificate == null) != (key == null)) {
@@ -188,7 +188,7 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
         return String.valueOf(certificate);
     }
 
-    /// The state of the files. It changes whenever a file is replaced.
+    /// The state of the files. It changes whenever a file is replaced, or its permissions change.
     @Override
     public String stamp() {
         return Stream.concat(Stream.of(certificate, key).filter(Objects::nonNull), authorities.stream())
@@ -198,8 +198,10 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
 
     public static String stamp(Path file) {
         try {
-            BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
-            return now.fileKey() + " " + now.lastModifiedTime() + " " + now.size();
+            // A file that could not be read is corrected by its owner or mode alone.
+            boolean unix = file.getFileSystem().supportedFileAttributeViews().contains("unix");
+            return Files.readAttributes(file, unix ? "unix:uid,gid,mode," + STAMPED : STAMPED)
+                    .toString();
         } catch (IOException e) {
             return e.toString();
         }

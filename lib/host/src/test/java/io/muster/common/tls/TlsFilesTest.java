@@ -12,7 +12,9 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -122,6 +124,18 @@ class TlsFilesTest {
         Files.move(aside, authorities, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
 
         assertNotEquals(before, files().stamp());
+    }
+
+    @Test
+    void correctedPermissionsMakeAnotherStamp() throws IOException {
+        authority.issue("server", "EC").write(certificate, key, true);
+        authority.write(authorities);
+        Files.setPosixFilePermissions(key, Set.of());
+        String unreadable = files().stamp();
+
+        Files.setPosixFilePermissions(key, Set.of(PosixFilePermission.OWNER_READ));
+
+        assertNotEquals(unreadable, files().stamp());
     }
 
     private TlsFiles files() {
