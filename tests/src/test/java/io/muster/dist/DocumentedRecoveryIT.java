@@ -163,7 +163,6 @@ class DocumentedRecoveryIT {
     @Test
     void salvagesADamagedMember() {
         Runbook runbook = Runbook.of("salvage");
-        String walDir = " --wal-dir m1-wal";
         m1.settings.put("ETCD_WAL_DIR", directory.resolve("m1-wal").toString());
         cluster.bootstrap("etcd");
         m1.type("etcdctl --endpoints " + m1.clientUrl() + " put doomed precious");
@@ -171,12 +170,12 @@ class DocumentedRecoveryIT {
         m1.type("LC_ALL=C sed -i s/precious/qrecious/ m1-wal/*.log");
 
         String files = m1.type("find m1 m1-wal -type f | sort | xargs cksum");
-        m1.assertFails(runbook.command(1), "use the previous --wal-dir");
-        m1.assertFails(Runbook.of("quorum-loss").command(1) + walDir, ".log is damaged at offset");
-        Command listed = runbook.run(0, 6, command -> m1.run(command + walDir));
+        m1.assertFails("unset ETCD_WAL_DIR; " + runbook.command(1), "use the previous --wal-dir");
+        m1.assertFails(Runbook.of("quorum-loss").command(1), ".log is damaged at offset");
+        Command listed = runbook.run(0, 6, m1::run);
         assertTrue(listed.output().contains("write of v3 key \"doomed\""), listed::toString);
         assertEquals(files, m1.type("find m1 m1-wal -type f | sort | xargs cksum"));
-        runbook.run(1, 6, command -> m1.run(command + walDir));
+        runbook.run(1, 6, m1::run);
         runbook.assertAllRun();
         m1.type("grep -q qrecious m1-wal/backup-*/*.log");
 

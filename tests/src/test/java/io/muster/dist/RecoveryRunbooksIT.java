@@ -124,6 +124,18 @@ class RecoveryRunbooksIT {
         restoreADataDirectory();
     }
 
+    @Test
+    void recoversMembersWithASeparateWal() {
+        all.forEach(machine -> machine.settings.put("ETCD_WAL_DIR", machine.dataDir() + "-wal"));
+        cluster.bootstrap("etcd");
+        resolveDifferentHistories();
+        m3.type("ETCDCTL_API=2 etcdctl backup --data-dir m3/backup-* --wal-dir m3-wal/backup-* --backup-dir earlier");
+        resolveASplit();
+        m2.type("grep -q given-up m2-wal/old-*/*.log");
+        m1.assertFails("etcdctl recover --data-dir m1/backup-* --wal-dir m1-wal", "which has another history");
+        restoreADataDirectory();
+    }
+
     private void repairADamagedFile() {
         Runbook runbook = Runbook.of("damaged-file");
         m3.kill();
@@ -170,7 +182,7 @@ class RecoveryRunbooksIT {
     private void restoreADataDirectory() {
         Runbook runbook = Runbook.of("restore-data-directory");
         all.forEach(RunbookMachine::kill);
-        m2.type("cp -a m2 copy");
+        m2.type("cp -a m2 copy && if [ -d m2-wal ]; then cp -a m2-wal copy/member/wal; fi");
 
         all.forEach(machine -> runbook.run(0, 0, machine::run));
         m1.settings.put("COPY", "copy");
