@@ -217,11 +217,11 @@ class DocumentedRecoveryIT {
         all.forEach(RunbookMachine::kill);
         m3.loseDisk();
         m1.assertFails("etcdctl snapshot restore keys.db --replace --data-dir m1", "--replace needs");
-        m2.assertFails(restore, "pass the member's --wal-dir");
+        m2.assertFails("unset ETCD_WAL_DIR; " + restore, "pass the member's --wal-dir");
         m3.assertFails(restore + " --wal-dir wal", "holds a log that");
         runbook.run(0, 0, m1::run);
-        m2.type(restore + " --wal-dir wal");
-        m2.type(restore + " --wal-dir wal");
+        m2.type(restore);
+        m2.type(restore);
         assertTrue(m3.type(restore).contains("had no data to replace"));
         m1.type("test -f m1/backup-*/member/identity");
         all.forEach(machine -> machine.start("etcd"));
