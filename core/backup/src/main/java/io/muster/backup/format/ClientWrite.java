@@ -38,6 +38,12 @@ public record ClientWrite(long index, long fingerprint, Instant time) {
                 && batch.takeCommands().stream().anyMatch(ClientWrite::isWrite);
     }
 
+    /// Whether an entry has such a request of the v3 API.
+    public static boolean isV3In(Operation entry) {
+        return entry instanceof Operation.Batch batch
+                && batch.takeCommands().stream().anyMatch(command -> command instanceof Command.V3 && isWrite(command));
+    }
+
     public LogPoint point() {
         return new LogPoint(index, fingerprint);
     }

@@ -118,7 +118,7 @@ final class OwnAncestry {
             // A file can have only the v2 keys of a cluster.
             if (!other.id().sharesHistoryWith(own.id()) && (stamp.orElseThrow().hasV3() || other.revision() == 0)) {
                 if (!stamped.containsKey(other.id())) {
-                    stamped.put(other.id(), SharedLog.indexOf(stamp.orElseThrow(), open(other)));
+                    stamped.put(other.id(), indexOf(stamp.orElseThrow(), open(other)));
                 }
                 OptionalLong index = stamped.getOrDefault(other.id(), OptionalLong.empty());
                 if (index.isPresent()) {
@@ -127,6 +127,13 @@ final class OwnAncestry {
             }
         }
         return BackupOrigin.NONE;
+    }
+
+    private static OptionalLong indexOf(SnapshotStamp stamp, Timeline timeline) throws IOException {
+        OptionalLong index = SharedLog.indexOf(stamp, timeline);
+        return index.isEmpty() || stamp.hasV3() || !SharedLog.hasV3WriteAfterHead(timeline, index.getAsLong())
+                ? index
+                : OptionalLong.empty();
     }
 
     private Arrivals arrivals(TimelineSummary own, BackupOrigin origin) {

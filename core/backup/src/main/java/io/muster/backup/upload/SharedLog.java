@@ -3,7 +3,9 @@ package io.muster.backup.upload;
 import io.muster.backup.format.BackupObject;
 import io.muster.backup.format.BackupObject.Changes;
 import io.muster.backup.format.Branch;
+import io.muster.backup.format.ClientWrite;
 import io.muster.backup.format.DamagedObject;
+import io.muster.backup.format.Head;
 import io.muster.backup.format.LogPoint;
 import io.muster.backup.format.Timeline;
 import io.muster.backup.lineage.TimelineSummary;
@@ -73,6 +75,22 @@ record SharedLog(OwnLog log, long firstIndex, Map<Long, Long> pruned, long limit
             }
         }
         return OptionalLong.empty();
+    }
+
+    /// Whether a client has written v3 data up to an index, in changes that the head does not describe yet.
+    static boolean hasV3WriteAfterHead(Timeline timeline, long index) throws IOException {
+        Branch branch = branchOf(timeline);
+        long described = branch.head().map(Head::index).orElse(0L);
+        for (Changes object : branch.changes()) {
+            if (object.index() > described
+                    && object.first() <= index
+                    && entries(timeline, object).stream()
+                            .limit(index - object.first() + 1)
+                            .anyMatch(ClientWrite::isV3In)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private long lastShared(Timeline timeline, Changes object) throws IOException {
