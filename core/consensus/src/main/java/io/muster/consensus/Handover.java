@@ -1,6 +1,7 @@
 package io.muster.consensus;
 
 import io.microraft.RaftEndpoint;
+import io.microraft.model.message.RaftMessage;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,23 @@ final class Handover {
             var _ = node.node()
                     .transferLeadership(heir.get())
                     .whenComplete((_, fault) -> result.complete(fault == null));
+        }
+    }
+
+    /// Makes a voter with the whole log stand for election. MicroRaft's transfer first waits until every entry is
+    /// committed.
+    static void force(EngineNode node, Outbox outbox, long heir) {
+        if (node.matchIndex(new MemberEndpoint(heir)) == node.lastIndex()) {
+            LOG.info("handing leadership over to={}, because this leader cannot commit", new MemberEndpoint(heir));
+            RaftMessage request = node.models()
+                    .createTriggerLeaderElectionRequestBuilder()
+                    .setGroupId(MessageKind.GROUP)
+                    .setSender(node.self())
+                    .setTerm(node.term())
+                    .setLastLogTerm(node.lastTerm())
+                    .setLastLogIndex(node.lastIndex())
+                    .build();
+            outbox.send(heir, MessageWriter.encode(request, outbox::frameToSend));
         }
     }
 }

@@ -436,6 +436,11 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     @Override
+    public void handOverUncommitted(long voter) {
+        thread.submit(() -> Handover.force(node, outbox, voter));
+    }
+
+    @Override
     public void handOverIfSlow(LongPredicate suited) {
         // Each waiting task may take another slow fsync.
         thread.withoutQueueing(() -> leadership.handOverIfSlow(suited));

@@ -94,6 +94,9 @@ public interface RaftEngine extends AutoCloseable {
     /// @param suited whether a member may become the leader
     CompletableFuture<Boolean> handOver(LongPredicate suited);
 
+    /// Hands leadership to a voter that has the whole log, even if entries are not committed. Does nothing otherwise.
+    void handOverUncommitted(long voter);
+
     /// Hands leadership over if this member's WAL or v3 store is slow, and a quorum of other members is faster. Call
     /// often, on the engine's thread.
     ///

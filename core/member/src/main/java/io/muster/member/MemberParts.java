@@ -24,6 +24,7 @@ import io.muster.member.health.DiskSpaceWatch;
 import io.muster.member.health.Heap;
 import io.muster.member.health.MemoryQuorum;
 import io.muster.member.health.MemoryWatch;
+import io.muster.member.health.StalledLeader;
 import io.muster.member.history.HistoryGate;
 import io.muster.member.history.HistoryWatch;
 import io.muster.member.history.OwnHistory;
@@ -80,6 +81,7 @@ final class MemberParts {
     private final DiskSpaceWatch space;
     private final MemoryWatch heap;
     private final MemoryQuorum memory;
+    private final StalledLeader stalledLeader;
     final DataChecks checks;
     private final MemberPublisher publisher;
     private final ClockSetter clockSetter;
@@ -144,6 +146,7 @@ final class MemberParts {
                 this::afterLookAtHeap);
         this.memory = new MemoryQuorum(
                 new MemoryQuorum.Setup(self, store, keyspace::isEmptied, engine, links, election, scheduler), heap);
+        this.stalledLeader = new StalledLeader(self, engine, memory, links::figuresOf);
         keyspace.servedBy(engine, space, memory);
         this.history = new OwnHistory(storage, store, engine);
         this.histories = new HistoryWatch(history, engine, links, store, keyspace, scheduler);
@@ -442,6 +445,7 @@ final class MemberParts {
 
     private void afterLookAtHeap() {
         memory.afterLook(this::mayLead);
+        stalledLeader.afterLook();
     }
 
     private boolean mayLead(long member) {

@@ -108,7 +108,9 @@ final class Availability {
                     quorum.members().stream().anyMatch(member -> member.data().isSpoiled());
             boolean dropped = up.stream().anyMatch(from -> up.stream()
                     .anyMatch(to -> world.network().awaitsTimeout(from.machine(), to.machine())));
-            this.faultTimeouts = (dropped ? TIMEOUTS_FOR_DEAD_CONNECTION : 0)
+            // A leader notices that it depends on a follower without memory only when its other connections close.
+            boolean full = up.stream().anyMatch(member -> member.heap().isLimited());
+            this.faultTimeouts = (dropped || full ? TIMEOUTS_FOR_DEAD_CONNECTION : 0)
                     // A repair starts another process, which the others must find again.
                     + (world.addresses().involves(quorum.members()) ? TIMEOUTS_FOR_MOVE * (damaged ? 2 : 1) : 0)
                     + (slow ? TIMEOUTS_FOR_SLOW_DISK : 0)
