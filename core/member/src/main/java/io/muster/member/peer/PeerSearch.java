@@ -152,6 +152,8 @@ public final class PeerSearch {
         if (!started) {
             started = true;
             nextLook = completeAt = ledAt = nanos;
+            // Requests may arrive before the first tick, when the time is unknown.
+            announcements.replaceAll((_, each) -> new Announcement(each.seen, nanos));
         }
         Round running = round;
         if (running != null) {
