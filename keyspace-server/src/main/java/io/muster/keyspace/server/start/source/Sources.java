@@ -47,7 +47,9 @@ public final class Sources {
     private static Optional<Finding> formerCluster(StartInput in) {
         StartSettings settings = in.settings();
         return in.seen().earlier(StartEffect.KeepDataAside.class).flatMap(former -> {
-            Sighting seen = Sighting.at(in, former.peerUrls().stream(), Set.of(former.clusterId()));
+            Set<Long> expected = Set.of(former.clusterId());
+            Sighting seen = Sighting.at(
+                    in, Stream.concat(SpareSource.lastSeen(in, expected), former.peerUrls().stream()), expected);
             if (seen.responses().isEmpty()) {
                 return in.seen().isProxy() ? Optional.empty() : Optional.of(new Finding.Silent(seen));
             }

@@ -77,7 +77,8 @@ final class SpareSource {
         return Sighting.at(in, Stream.concat(lastSeen(in, expected), in.data().proxiedUrls().stream()), expected);
     }
 
-    private static Stream<String> lastSeen(StartInput in, Set<Long> clusterIds) {
+    /// The peer URLs of the members that the previous round has found listed.
+    static Stream<String> lastSeen(StartInput in, Set<Long> clusterIds) {
         return in.seen().earlier(StartQuery.Probes.class).stream()
                 .flatMap(probes -> Sighting.running(probes.results(), clusterIds).stream())
                 .flatMap(cluster -> StartInput.peerUrls(cluster.members()));
