@@ -76,8 +76,11 @@ public final class JoinProtocol {
             return clusterId == other.clusterId && history == other.history;
         }
 
+        /// Whether this plan does what an earlier plan has promised. A vacancy may have been filled since.
         public boolean hasEffectOf(JoinPlan other) {
-            return hasHistoryOf(other) && replaces == other.replaces;
+            return hasHistoryOf(other)
+                    && replaces == other.replaces
+                    && (replaces != 0 || members.size() <= other.members.size());
         }
     }
 
