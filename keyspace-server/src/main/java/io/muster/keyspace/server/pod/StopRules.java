@@ -113,12 +113,13 @@ final class StopRules {
         if (!(kubernetes instanceof Kubernetes.Refused)) {
             notRefusedAt = now;
         }
-        // While this member follows a leader, the members that it cannot reach may follow that leader too.
-        boolean follows = !voters.having(Weakness.Kind::isOutage).contains(self);
+        // A voter that works follows a leader, and reaches a quorum with room. The other voters may only be cut off
+        // from this member or from each other.
+        boolean noneWorks = voters.having(Weakness.Kind::isOutage).containsAll(voters.ids());
         // Waiting brings back none of these.
-        Set<Long> lost = voters.having(kind -> kind == Weakness.Kind.SILENT
-                ? !follows
-                : kind == Weakness.Kind.DOWN || kind == Weakness.Kind.NO_SPACE || kind == Weakness.Kind.DIVERGED);
+        Set<Long> lost = voters.having(kind -> kind == Weakness.Kind.SILENT || kind == Weakness.Kind.NO_SPACE
+                ? noneWorks
+                : kind == Weakness.Kind.DOWN || kind == Weakness.Kind.DIVERGED);
         boolean hasQuorum =
                 voters.ids().stream().filter(id -> !lost.contains(id)).count() >= voters.quorum();
         if (hasQuorum) {

@@ -85,10 +85,21 @@ class StopRulesTest {
     @Test
     void aQuorumWithoutSpaceHoldsNoPodThatMayBringMore() {
         Voters full = voters(3)
-                .with(List.of(pod(0).weakness(Kind.NO_SPACE, "is full"), pod(1).weakness(Kind.NO_SPACE, "is full")));
+                .with(List.of(
+                        pod(0).weakness(Kind.NO_SPACE, "is full"),
+                        pod(1).weakness(Kind.NO_SPACE, "is full"),
+                        pod(2).weakness(Kind.NO_SPACE, "refuses")));
 
         assertEquals(Verdict.Stay.class, at(14, running(3), full).getClass());
         assertEquals(STOP, at(15, running(3), full));
+    }
+
+    @Test
+    void refusingVotersAreNoLostQuorumBesideAVoterThatAcceptsWrites() {
+        Voters cutApart = voters(3)
+                .with(List.of(pod(0).weakness(Kind.NO_SPACE, "is full"), pod(1).weakness(Kind.NO_SPACE, "refuses")));
+
+        assertEquals(Verdict.Stay.class, at(DAY, running(3), cutApart).getClass());
     }
 
     @Test
