@@ -432,6 +432,7 @@ public final class SimulatedNetwork {
             Links there = at(url);
             if (there == null
                     || there.settings.selfId() != to
+                    || there.settings.clusterId() != settings.clusterId()
                     || !mayDial(machine, there.machine)
                     || there.process.isPaused()) {
                 return;

@@ -62,6 +62,7 @@ final class Coverage {
         LATER_FULL_HEAP("excused: heap full after the grant"),
         IDLE_SLOW_DISK("excused: slow disk that was idle at the grant"),
         SLOW_LINK("excused: link too slow for an election"),
+        SILENT_OLD_CALLER("excused: an old release's idle connection is silently blocked"),
         REFUSING_HISTORY("excused: a history may refuse writes"),
         LATER_REMOVAL("excused: removal after the grant"),
         // The items for backups begin here.

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.simulation;
 
+import io.muster.common.cluster.Feature;
 import io.muster.keyspace.quorum.Voters;
 import io.muster.keyspace.quorum.Weakness;
 import io.muster.keyspace.quorum.Weakness.Kind;
@@ -83,7 +84,9 @@ final class StopTrial {
     boolean lacksQuorumWithRoom() {
         Voters last = observed.getLast();
         Set<Long> full = idsOf(member -> member.heap().isLimited());
-        full.retainAll(last.having(kind -> kind == Kind.NO_SPACE));
+        // An observer that is cut off from a member does not see its shortage.
+        full.removeIf(id -> observed.stream()
+                .noneMatch(seen -> seen.having(kind -> kind == Kind.NO_SPACE).contains(id)));
         long fit = idsOf(member -> last.ids().contains(member.id())
                         && (member.isRunning() || stopped.contains(member))
                         && !full.contains(member.id()))
@@ -173,6 +176,9 @@ final class StopTrial {
         if (hasSlowLink()) {
             return Optional.of(Item.SLOW_LINK);
         }
+        if (hasSilentOldCaller()) {
+            return Optional.of(Item.SILENT_OLD_CALLER);
+        }
         // An operator's `member remove` does not ask the rule.
         Set<Long> removed = idsOf(member -> isRemoved(member) && !removedBefore.contains(member.id()));
         return (!recorded || machines.isEmpty()) && isUnreported(removed, Kind.STOPPING)
@@ -190,6 +196,17 @@ final class StopTrial {
                 || left.stream().anyMatch(one -> left.stream()
                         .anyMatch(other -> !one.equals(other)
                                 && world.network().roundTripNanos(one, other, 0) > WorkingQuorum.ROUND_TRIP_NANOS_MAX));
+    }
+
+    // Releases before 0.4.0 send nothing on an idle connection, so dropped packets go unnoticed there.
+    private boolean hasSilentOldCaller() {
+        List<SimulatedMember> left =
+                world.members().stream().filter(SimulatedMember::isRunning).toList();
+        return left.stream()
+                .filter(old -> !old.runsVersion(Feature.SINGLE_CONNECTION.version()))
+                .anyMatch(old -> left.stream()
+                        .anyMatch(other -> !world.network().mayDial(old.machine(), other.machine())
+                                && world.network().mayDial(other.machine(), old.machine())));
     }
 
     // Whether one of these members was left running, and has seemed fit to an observer.
