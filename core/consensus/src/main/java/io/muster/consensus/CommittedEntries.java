@@ -8,6 +8,9 @@ import io.microraft.model.message.AppendEntriesRequest;
 /// lost its data, or leads another group. The engine would follow it silently, and the member's state would
 /// then match no log. For the engine's thread.
 final class CommittedEntries {
+    private static final String REMEDY = "; keep this data directory, which may have writes that the leader lacks."
+            + " etcdctl backup --data-dir saves them, and node-agent join sets the data aside and joins anew";
+
     private final EngineNode node;
     private final EngineStore store;
 
@@ -43,8 +46,7 @@ final class CommittedEntries {
                 && own.number() != other.number()) {
             throw new IllegalStateException("this member belongs to another history than its cluster: the leader,"
                     + " member " + leader + ", has another entry " + index + " of term " + entry.getTerm()
-                    + "; find out which data is right, and let the other member join again with an empty data"
-                    + " directory");
+                    + REMEDY);
         }
     }
 
@@ -58,8 +60,7 @@ final class CommittedEntries {
             throw new IllegalStateException("the leader, member " + leader + ", contradicts entry " + index
                     + " of the log: there it is of term " + term + ", here one of "
                     + (known == 0 ? "an earlier term" : "term " + known)
-                    + " is committed; find out which data is right, and let the other member join"
-                    + " again with an empty data directory");
+                    + " is committed" + REMEDY);
         }
     }
 }
