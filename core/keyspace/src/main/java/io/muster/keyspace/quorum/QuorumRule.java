@@ -35,10 +35,7 @@ public final class QuorumRule {
         if (!seen.ids().contains(id) || seen.having(kind -> kind == Kind.DOWN).contains(id)) {
             return Optional.empty();
         }
-        List<VotingMember> after = seen.members().stream()
-                .map(each -> each.id() == id ? new VotingMember(id, each.name(), false) : each)
-                .toList();
-        return obstacleToStop(new Voters(after, seen.weaknesses(), 0), Set.of(id));
+        return obstacleToStop(seen.withVote(id, false), Set.of(id));
     }
 
     /// Empty if any one voter may stop.

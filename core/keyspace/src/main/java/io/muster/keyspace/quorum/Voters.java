@@ -61,6 +61,16 @@ public record Voters(List<VotingMember> members, List<Weakness> weaknesses, int 
                 targetSize);
     }
 
+    /// The voters after a member's promotion or removal.
+    public Voters withVote(long id, boolean votes) {
+        return new Voters(
+                members.stream()
+                        .map(each -> each.id() == id ? new VotingMember(id, each.name(), votes) : each)
+                        .toList(),
+                weaknesses,
+                0);
+    }
+
     /// Leaves out what a caller's policy excuses.
     public Voters ignoring(Predicate<Weakness> excused) {
         return new Voters(members, weaknesses.stream().filter(excused.negate()).toList(), targetSize);

@@ -185,7 +185,10 @@ final class StopRules {
         }
         // A member without a vote still needs a turn, because the others may already count on its promotion.
         if (!voters.ids().contains(self)) {
-            return Optional.empty();
+            // The leader may promote it while it stops, so it waits a moment if the quorum would then need it.
+            return isBefore(now, CONNECTION_TIME)
+                    ? obstacle(voters.withVote(self, true)).map(Verdict.Stay::new)
+                    : Optional.empty();
         }
         return obstacle(voters).or(() -> outageInUpgrade(voters)).map(Verdict.Stay::new);
     }
