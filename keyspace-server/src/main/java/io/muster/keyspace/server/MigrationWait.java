@@ -109,7 +109,9 @@ final class MigrationWait {
                         config.clients().limits().patience(),
                         this::diagnosis)) {
             Deadline reminder = Deadline.in(Duration.ZERO);
-            for (Optional<Problem> found = Optional.of(problem); found.isPresent(); found = ask(http, own)) {
+            for (Optional<Problem> found = Optional.of(problem);
+                    found.isPresent();
+                    found = EtcdPeers.obstacleAfterWait(own, PeerProbe.at(http, EtcdPeers.urls(own)))) {
                 problem = found.get();
                 if (reminder.hasPassed()) {
                     reminder = Deadline.in(REMINDER);

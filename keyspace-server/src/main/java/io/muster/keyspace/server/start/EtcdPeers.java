@@ -46,6 +46,25 @@ public final class EtcdPeers {
                                 "to migrate, stop etcd on the other members and start Muster there; to go back, stop this server and start etcd"));
     }
 
+    /// The same for a server that already waits. An etcd that merely restarts must not end the wait, and the server
+    /// could do nothing until a peer has migrated.
+    public static Optional<Problem> obstacleAfterWait(MemberIdentity own, List<PeerProbe> probes) {
+        boolean migrated = PeerProbe.responding(probes).stream()
+                .anyMatch(found -> found.cluster().clusterId() == own.clusterId()
+                        && !found.cluster().founders().isEmpty());
+        return obstacle(own, probes)
+                .or(
+                        () -> migrated
+                                ? Optional.empty()
+                                : Optional.of(
+                                        new Problem(
+                                                true,
+                                                "migration",
+                                                "",
+                                                "this server waits, and leaves etcd's files untouched, until another member runs Muster",
+                                                "to migrate, start Muster on the other members, or restart this server; to go back, stop this server and start etcd")));
+    }
+
     private static List<MemberInfo> peers(MemberIdentity own) {
         return own.members().stream()
                 .filter(member -> member.id() != own.memberId() && !member.learner())

@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.cluster.PeerProbe;
 import io.muster.member.cluster.RunningCluster;
 import io.muster.storage.MemberIdentity;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +20,17 @@ class EtcdPeersTest {
     @ParameterizedTest
     @CsvSource({"e, true", "-, false", "ee, true", "e-, false", "em, false", "eo, false", "eee-, true", "ee--, false"})
     void aMigrationWaitsWhileMostPeersRespondAsEtcd(String peers, boolean waits) {
+        assertEquals(waits, judge(peers, EtcdPeers::obstacle).isPresent());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ee, true", "e-, true", "--, true", "em, false", "-m, false", "eeem, true"})
+    void aWaitEndsOnlyWhenAPeerHasMigrated(String peers, boolean waits) {
+        assertEquals(waits, judge(peers, EtcdPeers::obstacleAfterWait).isPresent());
+    }
+
+    private static Optional<Problem> judge(
+            String peers, BiFunction<MemberIdentity, List<PeerProbe>, Optional<Problem>> rule) {
         List<MemberInfo> members = IntStream.rangeClosed(0, peers.length())
                 .mapToObj(i -> new MemberInfo(i + 1, "m" + i, List.of("http://m" + i), List.of()))
                 .toList();
@@ -24,9 +38,7 @@ class EtcdPeersTest {
                 .mapToObj(i -> probe("http://m" + (i + 1), peers.charAt(i), members))
                 .toList();
 
-        assertEquals(
-                waits,
-                EtcdPeers.obstacle(new MemberIdentity(0xC1, 1, members), probes).isPresent());
+        return rule.apply(new MemberIdentity(0xC1, 1, members), probes);
     }
 
     private static PeerProbe probe(String url, char kind, List<MemberInfo> members) {
