@@ -93,6 +93,7 @@ record StopChecks(World world, Operator operator, Optional<Machines> machines) {
             return;
         }
         SimulatedHistory history = observer.history();
+        boolean wasUp = leaving.isUp();
         var _ = trial.await(via.leave(id));
         if (history.isRemoved(id)) {
             world.coverage().count(Item.RELEASED_REMOVAL);
@@ -100,7 +101,10 @@ record StopChecks(World world, Operator operator, Optional<Machines> machines) {
             var _ = trial.runUntil(() -> history.hasDropped(id), PromisedWrite.LIMIT_NANOS);
             trial.stop(leaving);
             leaving.switchOff();
-            trial.expectWrite(false, "the rule has released a removal");
+            // A member that is down may be removed in any state of the cluster.
+            if (wasUp || !trial.hasSeenFullMember()) {
+                trial.expectWrite(false, "the rule has released a removal");
+            }
         }
     }
 

@@ -94,6 +94,11 @@ final class StopTrial {
         return !full.isEmpty() && fit < last.quorum();
     }
 
+    boolean hasSeenFullMember() {
+        return observed.stream()
+                .anyMatch(seen -> seen.first(kind -> kind == Kind.NO_SPACE).isPresent());
+    }
+
     /// Empty if there is no response in time.
     <T> Optional<T> await(CompletableFuture<T> response) {
         return runUntil(response::isDone, RESPONSE_NANOS) ? Optional.ofNullable(response.join()) : Optional.empty();
