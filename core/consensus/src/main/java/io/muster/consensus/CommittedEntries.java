@@ -57,10 +57,17 @@ final class CommittedEntries {
         if (tooNew || (known != 0 && known != term)) {
             // After a restart, the member must still know which entries are committed.
             store.noteApplied();
-            throw new IllegalStateException("the leader, member " + leader + ", contradicts entry " + index
-                    + " of the log: there it is of term " + term + ", here one of "
-                    + (known == 0 ? "an earlier term" : "term " + known)
-                    + " is committed" + REMEDY);
+            throw contradiction(
+                    leader,
+                    index,
+                    "there it is of term " + term + ", here one of "
+                            + (known == 0 ? "an earlier term" : "term " + known) + " is committed");
         }
+    }
+
+    /// The fault that halts a member, before the leader can replace a committed entry.
+    static IllegalStateException contradiction(RaftEndpoint leader, long index, String evidence) {
+        return new IllegalStateException(
+                "the leader, member " + leader + ", contradicts entry " + index + " of the log: " + evidence + REMEDY);
     }
 }

@@ -39,4 +39,14 @@ final class EngineLog {
         }
         return low;
     }
+
+    /// See [RaftEngine#termStart].
+    static LogPosition termStart(EngineNode node) {
+        long index = node.lastApplied();
+        int term = node.termOf(index);
+        while (term != 0 && node.termOf(index - 1) == term) {
+            index--;
+        }
+        return new LogPosition(term, index);
+    }
 }

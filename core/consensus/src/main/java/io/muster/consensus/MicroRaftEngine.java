@@ -315,6 +315,11 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     @Override
+    public LogPosition termStart() {
+        return EngineLog.termStart(node);
+    }
+
+    @Override
     public LogPosition takeOver(long from, LogPosition end, LogPosition previous, List<LogRecord.Entry> entries) {
         return new OfferedEntries(node, request -> thread.withoutQueueing(() -> transfer.handle(request)))
                 .takeOver(from, end, previous, entries);

@@ -140,6 +140,9 @@ public interface RaftEngine extends AutoCloseable {
     /// The end of the log. For the engine's thread.
     LogPosition end();
 
+    /// The earliest entry on the heap that has the term of the last applied entry. For the engine's thread.
+    LogPosition termStart();
+
     /// Appends entries of a damaged member's log, if that is more current and this member has no leader. For the
     /// engine's thread.
     ///

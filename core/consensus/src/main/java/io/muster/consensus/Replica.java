@@ -102,4 +102,9 @@ public interface Replica {
     default long appliedOnDisk() {
         return 0;
     }
+
+    /// The last applied entry that has changed the state of which [#checkpoint] takes the files; 0 if there is none.
+    default long checkpointIndex() {
+        return 0;
+    }
 }

@@ -101,6 +101,15 @@ final class SnapshotReceiver {
 
     private void write(InstallSnapshotRequest request) {
         SnapshotChunk chunk = chunkOf(request);
+        SnapshotPart.Manifest manifest = ((SnapshotPart) chunk.getOperation()).manifest();
+        CheckpointInfo files = manifest == null ? null : manifest.checkpoint();
+        if (files != null
+                && chunk.getIndex() > node.commitIndex()
+                && files.appliedIndex() < replica.checkpointIndex()) {
+            store.noteApplied();
+            throw CommittedEntries.contradiction(
+                    request.getSender(), replica.checkpointIndex(), "its snapshot lacks that write");
+        }
         int part = chunk.getSnapshotChunkIndex();
         busy = true;
         installing = part == chunk.getSnapshotChunkCount() - 1;

@@ -176,6 +176,11 @@ final class ReplicatedState implements Replica {
     }
 
     @Override
+    public long checkpointIndex() {
+        return v3Mark().index();
+    }
+
+    @Override
     public CheckpointSink receive(CheckpointInfo checkpoint) throws IOException {
         return v3().receive(checkpoint);
     }

@@ -21,11 +21,11 @@ public record LogPosition(long term, long index) {
         return reaches(other) ? this : other;
     }
 
-    String toText() {
+    public String toText() {
         return "term=" + term + " index=" + index + "\n";
     }
 
-    static Optional<LogPosition> parse(String text) {
+    public static Optional<LogPosition> parse(String text) {
         Matcher fields = TEXT.matcher(text);
         return fields.matches()
                 ? Optional.of(new LogPosition(Long.parseLong(fields.group(1)), Long.parseLong(fields.group(2))))

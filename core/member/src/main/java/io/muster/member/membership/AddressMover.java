@@ -143,7 +143,7 @@ final class AddressMover {
 
     private void settleAt(List<String> committed) {
         if (committed.equals(links.search().newUrls())) {
-            links.search().settle();
+            links.search().settle(engine.termStart());
         }
         underWay = false;
     }

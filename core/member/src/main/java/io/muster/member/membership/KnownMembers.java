@@ -7,6 +7,7 @@ import io.muster.keyspace.access.Access;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.store.Store;
 import io.muster.member.peer.ClusterView;
 import io.muster.member.peer.MemberFigures;
@@ -40,6 +41,7 @@ public final class KnownMembers implements ClusterView {
     private final BooleanSupplier leavingOthers;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
     private final LongSupplier appliedIndex;
+    private final LongSupplier term;
     private final LongSupplier history;
     private volatile Function<String, Optional<String>> sides = _ -> Optional.empty();
     private volatile UnaryOperator<String> clients = _ -> "";
@@ -52,6 +54,7 @@ public final class KnownMembers implements ClusterView {
             Keyspace keyspace,
             LongSupplier leaderId,
             LongSupplier appliedIndex,
+            LongSupplier term,
             LongSupplier history,
             Function<MemberChange, CompletableFuture<CommandOutcome>> change,
             Supplier<MemberFigures> figures,
@@ -65,6 +68,7 @@ public final class KnownMembers implements ClusterView {
         this.keyspace = keyspace;
         this.leaderId = leaderId;
         this.appliedIndex = appliedIndex;
+        this.term = term;
         this.history = history;
         this.change = change;
         this.identity = identity;
@@ -102,6 +106,12 @@ public final class KnownMembers implements ClusterView {
     /// as not started.
     List<MemberInfo> born() {
         return born;
+    }
+
+    /// Whether a member is joining to replace this member.
+    boolean isSuccessor(MemberInfo other) {
+        MemberPlan plan = store.cluster().plan();
+        return plan.newcomer() == other.id() && plan.replaces() == identity.memberId();
     }
 
     @Override
@@ -150,6 +160,11 @@ public final class KnownMembers implements ClusterView {
     @Override
     public long appliedIndex() {
         return appliedIndex.getAsLong();
+    }
+
+    @Override
+    public long term() {
+        return term.getAsLong();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.muster.member.membership;
 
+import static java.util.function.Predicate.not;
+
 import io.muster.consensus.Group;
 import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.membership.ClusterMembers;
@@ -47,7 +49,9 @@ final class MemberTracker {
     }
 
     private void rememberMembers() {
-        List<MemberInfo> members = known.members();
+        // A member that shares this one's place and is in this list is taken for its predecessor.
+        List<MemberInfo> members =
+                known.members().stream().filter(not(known::isSuccessor)).toList();
         if (members.stream()
                         .anyMatch(member -> member.id() == storage.identity().memberId())
                 && !members.equals(remembered)) {

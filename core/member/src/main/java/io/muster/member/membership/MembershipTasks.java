@@ -110,6 +110,7 @@ public final class MembershipTasks {
                 clients,
                 () -> engine.status().leaderId(),
                 () -> engine.status().index(),
+                () -> engine.status().term(),
                 setup.history(),
                 this::change,
                 setup.ownFigures(),

@@ -99,6 +99,7 @@ final class AddressCalls {
                 List.of(),
                 List.of(),
                 members,
-                List.of());
+                List.of(),
+                null);
     }
 }

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// What a process states about its own address and those of the others, in the requests and responses of a
 /// [PeerSearch].
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 /// @param index the last Raft entry that it has applied. A higher one means a more recent list of members
 /// @param urls its listed peer URLs if it is settled, otherwise the configured ones
 /// @param used see [AddressRecord#used]
+/// @param arrival null from releases up to 0.4.0
 record AddressReport(
         long clusterId,
         long history,
@@ -23,7 +25,8 @@ record AddressReport(
         List<String> urls,
         List<String> used,
         List<Listing> members,
-        List<Seen> seen) {
+        List<Seen> seen,
+        @Nullable Arrival arrival) {
     enum Stage {
         /// It is not moving.
         SETTLED,

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -173,6 +174,23 @@ final class AddressSurvey {
         return peer.index() > own.index()
                 && peer.listingOf(own.member()).isEmpty()
                 && peer.members().stream().anyMatch(each -> MemberIds.sharePlace(each.member(), own.member()));
+    }
+
+    /// A member at an unlisted URL whose log lacks entries that this member has committed, as a copy of a disk from
+    /// before those entries does. Its leader's snapshot would overwrite them.
+    ///
+    /// @param term this member's
+    Optional<Located> olderCopy(long term) {
+        return found().stream()
+                .filter(each -> each.report.member() != own.member() && each.report.stage() == Stage.SETTLED)
+                .filter(each -> own.history() != 0 && each.report.history() == own.history())
+                // A member that lags may not have applied a later change of its URLs.
+                .filter(each -> each.report.index() > own.index()
+                        && !own.listingOf(each.report.member()).isEmpty())
+                .filter(each -> Collections.disjoint(own.listingOf(each.report.member()), each.report.urls()))
+                .filter(each -> Objects.requireNonNullElse(each.report.arrival(), Arrival.NONE)
+                        .contradicts(own.index(), term))
+                .findFirst();
     }
 
     /// A URL at which other processes form a quorum with the same IDs and history, as copies of the members' disks do.

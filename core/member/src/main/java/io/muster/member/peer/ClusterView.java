@@ -53,6 +53,11 @@ public interface ClusterView {
         return 0;
     }
 
+    /// This member's Raft term; 0 while it has no usable data.
+    default long term() {
+        return 0;
+    }
+
     /// The ID of the history that its log belongs to; 0 if that is unknown.
     default long history() {
         return 0;

@@ -2,7 +2,9 @@ package io.muster.member.peer;
 
 import io.muster.member.peer.AddressReport.Stage;
 import io.muster.member.peer.AddressStatus.Obstacle;
+import io.muster.member.peer.AddressSurvey.Located;
 import io.muster.member.peer.AddressSurvey.Rival;
+import io.muster.storage.LogPosition;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -94,7 +96,8 @@ final class OwnMove {
         return survey != null && own && stage() == Stage.MOVING && confirmsOwnUrl(survey) && !keepsListing(survey);
     }
 
-    void settle() {
+    void settle(LogPosition termStart) {
+        residence.setArrivalTerm(termStart);
         save(residence.addresses().settledAt(settings.cluster().appliedIndex()));
         forget();
     }
@@ -115,7 +118,11 @@ final class OwnMove {
         Rival rival = survey.rival().orElse(null);
         boolean certain = isCertain(rival, now);
         Optional<List<String>> vacated = survey.vacatedListing().filter(_ -> residence.followsFlags());
-        if (stage == Stage.SETTLED && vacated.isPresent()) {
+        Optional<Located> copy = survey.olderCopy(settings.cluster().term())
+                .filter(_ -> settings.cluster().leaderId() == 0);
+        if (copy.isPresent() && rival == null && stage != Stage.COPY) {
+            stop(besideCopy(copy.get()), now);
+        } else if (stage == Stage.SETTLED && vacated.isPresent()) {
             save(residence.addresses().movingFrom(vacated.get()));
         } else if (stage == Stage.SETTLED) {
             report(rival != null && (certain || rival instanceof Rival.Listed) ? describe(rival) : null, now);
@@ -242,6 +249,16 @@ final class OwnMove {
                 "this data directory is an outdated copy: its member has run elsewhere, and is listed at "
                         + text(listed()),
                 STAY_OUT);
+    }
+
+    private static Obstacle besideCopy(Located other) {
+        return new Obstacle(
+                true,
+                "this member stays out: member "
+                        + Long.toHexString(other.report().member()) + " at " + other.url()
+                        + " runs from an older copy of its disk, and its cluster lacks entries that this member has committed",
+                "keep this data directory; etcdctl backup --data-dir saves its writes. To serve them, stop the copies and start"
+                        + " the originals. To join the copies, run node-agent join");
     }
 
     private Obstacle alone(AddressSurvey survey) {

@@ -6,6 +6,7 @@ import io.muster.member.peer.AddressReport.Listing;
 import io.muster.member.peer.AddressReport.Seen;
 import io.muster.member.peer.AddressReport.Stage;
 import io.muster.member.peer.AddressSurvey.Located;
+import io.muster.storage.LogPosition;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -113,8 +114,10 @@ public final class PeerSearch {
     }
 
     /// Records that this member has committed and applied its [#newUrls].
-    public synchronized void settle() {
-        move.settle();
+    ///
+    /// @param termStart the earliest known entry of the present term
+    public synchronized void settle(LogPosition termStart) {
+        move.settle(termStart);
         claimed = List.of();
     }
 
@@ -312,9 +315,14 @@ public final class PeerSearch {
         Map<String, AddressReply> replies = new HashMap<>();
         ended.requests.forEach((url, request) -> replies.put(url, request.join()));
         AddressSurvey survey = new AddressSurvey(report(), replies);
+        Optional<Located> copy = survey.olderCopy(cluster.term());
         move.judge(survey, now);
         claimed = move.stage() == Stage.MOVING ? move.urls() : List.of();
-        admit(survey);
+        if (copy.isEmpty()) {
+            admit(survey);
+        } else {
+            admitted = Map.of();
+        }
         announcements.values().removeIf(each -> ended.begunNanos - each.nanos >= 0 && survey.refutes(each.seen));
         passedOn = usable(survey.peers().stream().flatMap(AddressReport::allUrls));
         List<Seen> before = reached;
@@ -362,7 +370,8 @@ public final class PeerSearch {
                 move.urls(),
                 settings.residence().addresses().used(),
                 members,
-                seen);
+                seen,
+                settings.residence().arrival());
     }
 
     private Stream<Long> others() {

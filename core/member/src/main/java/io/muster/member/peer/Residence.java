@@ -1,6 +1,7 @@
 package io.muster.member.peer;
 
 import io.muster.common.os.Reason;
+import io.muster.storage.LogPosition;
 import io.muster.storage.ResidenceFile;
 import java.io.IOException;
 import java.util.List;
@@ -33,6 +34,7 @@ public final class Residence {
     private final Supplier<List<String>> addresses;
     private volatile @Nullable Stay stay;
     private volatile AddressRecord record = AddressRecord.NONE;
+    private volatile LogPosition arrivalTerm = LogPosition.NONE;
     private volatile boolean followsFlags;
 
     /// @param place the location of the files, and the advertised peer URLs
@@ -78,6 +80,11 @@ public final class Residence {
                     Stay.parse(lines).filter(found -> found.place.equals(place)).orElse(null);
             Residence residence = new Residence(file, place, addresses, stay);
             residence.record = recordIn(lines).orElse(AddressRecord.NONE);
+            residence.arrivalTerm = lines.stream()
+                    .skip(4)
+                    .findFirst()
+                    .flatMap(line -> LogPosition.parse(line + "\n"))
+                    .orElse(LogPosition.NONE);
             if (isNew && saved.isEmpty()) {
                 residence.stay = new Stay(place, addresses.get(), advertised);
                 residence.save();
@@ -142,6 +149,17 @@ public final class Residence {
         record = next;
     }
 
+    Arrival arrival() {
+        AddressRecord known = record;
+        LogPosition term = arrivalTerm;
+        return known.settledIndex() == 0 ? Arrival.NONE : new Arrival(known.settledIndex(), term.term(), term.index());
+    }
+
+    /// See [Arrival#termIndex]. It is durable after [#save].
+    void setArrivalTerm(LogPosition start) {
+        arrivalTerm = start;
+    }
+
     /// The peer URLs that are known to lead to this process; empty if it may be a copy.
     ///
     /// @param source this machine's IP address on the connection that carries the claim; empty for a Unix
@@ -179,7 +197,8 @@ public final class Residence {
         }
         Stay known = stay;
         try {
-            file.save((known == null ? "\n\n\n" : known.toText()) + record.toText() + "\n");
+            file.save((known == null ? "\n\n\n" : known.toText()) + record.toText() + "\n"
+                    + (arrivalTerm.equals(LogPosition.NONE) ? "" : arrivalTerm.toText()));
         } catch (IOException e) {
             LOG.warn("cannot save where this member runs; after a restart, the others must dial it: {}", Reason.of(e));
         }

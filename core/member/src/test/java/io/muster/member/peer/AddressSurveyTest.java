@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Ann lists Ben at a URL with TLS, and a process with his ID responds elsewhere.
@@ -42,6 +43,30 @@ class AddressSurveyTest {
     void itMustHaveLookedForARivalAndRespondAtItsOwnUrl() {
         assertFalse(admits(NEW, report(0xC1, 7, BEN, Stage.CHECKING, NEW), ABSENT));
         assertFalse(admits("https://relay:2380", ben(NEW), ABSENT));
+    }
+
+    /// Ann has applied entry 10 in term 3, and knows of no move.
+    @ParameterizedTest
+    @CsvSource({"10, 3, 2, true", "12, 4, 10, true", "12, 4, 11, false", "12, 3, 5, false", "0, 0, 0, false"})
+    void aMoveAmongHerCommittedEntriesShowsAnOlderCopy(long index, long term, long termIndex, boolean copy) {
+        var moved = new AddressReport(
+                0xC1,
+                7,
+                BEN,
+                BEN,
+                500,
+                Stage.SETTLED,
+                List.of(NEW),
+                List.of(NEW, OLD),
+                List.of(new Listing(BEN, List.of(NEW))),
+                List.of(),
+                new Arrival(index, term, termIndex));
+
+        assertEquals(
+                copy,
+                new AddressSurvey(OWN, Map.of(NEW, new AddressReply.Found(moved)))
+                        .olderCopy(3)
+                        .isPresent());
     }
 
     @Test
@@ -74,6 +99,6 @@ class AddressSurveyTest {
     private static AddressReport report(long cluster, long history, long member, Stage stage, String url) {
         List<Listing> members = List.of(new Listing(ANN, List.of("https://ann:2380")), new Listing(BEN, List.of(OLD)));
         return new AddressReport(
-                cluster, history, member, member, 10, stage, List.of(url), List.of(url, OLD), members, List.of());
+                cluster, history, member, member, 10, stage, List.of(url), List.of(url, OLD), members, List.of(), null);
     }
 }

@@ -77,7 +77,7 @@ class OwnMoveTest {
     private static AddressReport report(long member, long index, String url, List<String> ofBen) {
         List<Listing> members = List.of(new Listing(ANN, List.of(AT_ANN)), new Listing(BEN, ofBen));
         return new AddressReport(
-                CLUSTER, 7, member, member, index, Stage.SETTLED, List.of(url), List.of(url), members, List.of());
+                CLUSTER, 7, member, member, index, Stage.SETTLED, List.of(url), List.of(url), members, List.of(), null);
     }
 
     private static MemberInfo ben(String url) {
