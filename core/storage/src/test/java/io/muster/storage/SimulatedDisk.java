@@ -280,6 +280,11 @@ public final class SimulatedDisk implements Disk {
         return takes();
     }
 
+    /// Whether the process that uses the disk has been killed, even if it has not noticed.
+    public boolean isStopped() {
+        return stopped;
+    }
+
     /// Asked before anything is changed.
     ///
     /// @return false when nothing shall happen

@@ -31,6 +31,7 @@ final class Availability {
     // Four rounds of the search, in which old addresses drop packets: to learn of the others, to rule out a
     // copy, and to be admitted by a member whose own round has just begun.
     private static final int TIMEOUTS_FOR_MOVE = 10;
+    private static final int FORCES_FOR_STALE_REPORT = 6;
     private static final int ENTRIES_PER_ROUND_TRIP = 1_000;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -93,7 +94,7 @@ final class Availability {
         private final long firstTerm;
         private final long roundTripNanos;
         private final long transferRoundTrips;
-        private final int faultTimeouts;
+        private final long faultTimeouts;
         private final List<SimulatedMember> up =
                 world.members().stream().filter(SimulatedMember::isUp).toList();
         private long acknowledgedNanos = Long.MAX_VALUE;
@@ -104,6 +105,10 @@ final class Availability {
             this.roundTripNanos = slowestRoundTrip();
             this.transferRoundTrips = transferRoundTrips();
             boolean slow = up.stream().anyMatch(member -> member.isStalled(TIMEOUT_NANOS / 2));
+            long slowestForce = up.stream()
+                    .mapToLong(SimulatedMember::extraForceNanos)
+                    .max()
+                    .orElse(0);
             boolean damaged =
                     quorum.members().stream().anyMatch(member -> member.data().isSpoiled());
             boolean dropped = up.stream().anyMatch(from -> up.stream()
@@ -114,6 +119,10 @@ final class Availability {
                     // A repair starts another process, which the others must find again.
                     + (world.addresses().involves(quorum.members()) ? TIMEOUTS_FOR_MOVE * (damaged ? 2 : 1) : 0)
                     + (slow ? TIMEOUTS_FOR_SLOW_DISK : 0)
+                    // A member whose engine waits for its disk still names a mover's previous process.
+                    + (world.addresses().involves(quorum.members())
+                            ? FORCES_FOR_STALE_REPORT * slowestForce / TIMEOUT_NANOS
+                            : 0)
                     + (damaged ? TIMEOUTS_FOR_REPAIR : 0);
         }
 

@@ -69,7 +69,7 @@ public final class SimulatedProcess implements Scheduler {
 
     /// Lets the loop that writes the v3 store stand still.
     public void stallV3(long nanos) {
-        v3StalledUntil = timeline.nanos() + nanos;
+        v3StalledUntil = Math.max(v3StalledUntil, timeline.nanos() + nanos);
     }
 
     /// The time at which the pauses, stalls and slow tasks that have begun will be over.
