@@ -386,6 +386,11 @@ public final class Member implements MemberView, AutoCloseable {
         return parts.links.isOneWay(other);
     }
 
+    /// Whether it has known a leader since its start.
+    public boolean hasHadLeader() {
+        return parts.keyspace.leaderChanges() > 0;
+    }
+
     @Override
     public CallingPeer caller(long other) {
         return parts.links.caller(other);

@@ -323,9 +323,7 @@ public final class KeyspaceServer implements RunningServer {
             log().warn("unless this member was removed or replaced on purpose, keep a copy of its data-dir: after"
                     + " etcdctl recover or --force-new-cluster, the cluster may lack writes that this one has");
         }
-        // Only the cluster can tell whether the member was replaced.
-        startsAgain = StartSettings.of(config).joinsAutomatically()
-                && !config.forceNewCluster()
+        startsAgain = StartSettings.of(config).startsAgainAfterRemoval(member.hasHadLeader())
                 && RemovalMark.isSet(config.dataDir());
         if (exitStatus == OwnRemoval.EXIT_STATUS && config.pod().isEmpty() && !startsAgain) {
             log().warn("this member will not start again; {}", ResumedMember.remedyOfRemoved(config.dataDir()));

@@ -341,14 +341,14 @@ final class SimulatedMachine {
     }
 
     /// Its member has learned that the group has dropped it.
-    void memberRemoved(boolean hadData) {
+    void memberRemoved(boolean hadData, boolean hadLeader) {
         if (hadData) {
             files.removed = true;
         } else if (member != null) {
             member.loseDisk();
             member = null;
         }
-        if (hadData && settings().joinsAutomatically()) {
+        if (hadData && settings().startsAgainAfterRemoval(hadLeader)) {
             startAgain();
             return;
         }

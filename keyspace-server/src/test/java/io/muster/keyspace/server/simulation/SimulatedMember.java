@@ -456,6 +456,10 @@ final class SimulatedMember {
 
     /// Lets the disk be well from now on.
     void mendDisk() {
+        // A member that waits for its repair survives errors of its disk, and so has not noticed the kill.
+        if (isUp() && data.disk().isStopped()) {
+            kill();
+        }
         forceNanos = 0;
         data.disk().stopAtForce(Integer.MAX_VALUE);
     }
@@ -559,10 +563,11 @@ final class SimulatedMember {
         if (process == removed) {
             world.tell("member " + id() + " leaves, for it was removed");
             boolean hadData = running == null || running.member().status().index() > 0;
+            boolean hadLeader = running != null && running.member().hasHadLeader();
             left = true;
             end(removed);
             if (host != null) {
-                host.memberRemoved(hadData);
+                host.memberRemoved(hadData, hadLeader);
             }
         }
     }

@@ -182,4 +182,15 @@ public record StartSettings(
     public List<String> withoutOwn(Stream<String> urls) {
         return urls.filter(url -> !peerUrls.contains(url)).distinct().toList();
     }
+
+    /// Whether a member that learns of its removal starts again, because only the cluster can tell if it was replaced
+    // or
+    /// added again.
+    ///
+    /// @param hadLeader whether it has followed a leader since its start. A script that removes such a member goes
+    // on to
+    ///     add and start it, and must find it stopped
+    public boolean startsAgainAfterRemoval(boolean hadLeader) {
+        return !forceNewCluster() && (joinsAutomatically() || (existing() && !isPod() && !hadLeader));
+    }
 }
