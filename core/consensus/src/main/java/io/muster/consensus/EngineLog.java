@@ -41,12 +41,19 @@ final class EngineLog {
     }
 
     /// See [RaftEngine#termStart].
-    static LogPosition termStart(EngineNode node) {
+    static long termStart(EngineNode node) {
         long index = node.lastApplied();
-        int term = node.termOf(index);
-        while (term != 0 && node.termOf(index - 1) == term) {
+        while (index > 1 && node.hasEntry(index - 1) && node.termOf(index - 1) == node.termOf(index)) {
             index--;
         }
-        return new LogPosition(term, index);
+        return index;
+    }
+
+    /// See [RaftEngine#fingerprintOf].
+    static long fingerprintOf(EngineNode node, long index) {
+        if (index < 1 || !node.hasEntry(index)) {
+            return 0;
+        }
+        return node.operation(index) instanceof Operation.Batch batch ? batch.fingerprint() : node.termOf(index);
     }
 }

@@ -315,8 +315,13 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     @Override
-    public LogPosition termStart() {
+    public long termStart() {
         return EngineLog.termStart(node);
+    }
+
+    @Override
+    public long fingerprintOf(long index) {
+        return EngineLog.fingerprintOf(node, index);
     }
 
     @Override

@@ -141,7 +141,11 @@ public interface RaftEngine extends AutoCloseable {
     LogPosition end();
 
     /// The earliest entry on the heap that has the term of the last applied entry. For the engine's thread.
-    LogPosition termStart();
+    long termStart();
+
+    /// Tells an entry from most entries that other logs have at its index; 0 if it is not on the heap. For the engine's
+    /// thread.
+    long fingerprintOf(long index);
 
     /// Appends entries of a damaged member's log, if that is more current and this member has no leader. For the
     /// engine's thread.

@@ -21,11 +21,11 @@ public record LogPosition(long term, long index) {
         return reaches(other) ? this : other;
     }
 
-    public String toText() {
+    String toText() {
         return "term=" + term + " index=" + index + "\n";
     }
 
-    public static Optional<LogPosition> parse(String text) {
+    static Optional<LogPosition> parse(String text) {
         Matcher fields = TEXT.matcher(text);
         return fields.matches()
                 ? Optional.of(new LogPosition(Long.parseLong(fields.group(1)), Long.parseLong(fields.group(2))))

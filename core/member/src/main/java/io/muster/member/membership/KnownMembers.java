@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -41,7 +42,7 @@ public final class KnownMembers implements ClusterView {
     private final BooleanSupplier leavingOthers;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
     private final LongSupplier appliedIndex;
-    private final LongSupplier term;
+    private final LongUnaryOperator fingerprints;
     private final LongSupplier history;
     private volatile Function<String, Optional<String>> sides = _ -> Optional.empty();
     private volatile UnaryOperator<String> clients = _ -> "";
@@ -54,7 +55,7 @@ public final class KnownMembers implements ClusterView {
             Keyspace keyspace,
             LongSupplier leaderId,
             LongSupplier appliedIndex,
-            LongSupplier term,
+            LongUnaryOperator fingerprints,
             LongSupplier history,
             Function<MemberChange, CompletableFuture<CommandOutcome>> change,
             Supplier<MemberFigures> figures,
@@ -68,7 +69,7 @@ public final class KnownMembers implements ClusterView {
         this.keyspace = keyspace;
         this.leaderId = leaderId;
         this.appliedIndex = appliedIndex;
-        this.term = term;
+        this.fingerprints = fingerprints;
         this.history = history;
         this.change = change;
         this.identity = identity;
@@ -163,8 +164,8 @@ public final class KnownMembers implements ClusterView {
     }
 
     @Override
-    public long term() {
-        return term.getAsLong();
+    public long fingerprintOf(long index) {
+        return fingerprints.applyAsLong(index);
     }
 
     @Override

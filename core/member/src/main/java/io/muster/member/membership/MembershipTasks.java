@@ -110,7 +110,7 @@ public final class MembershipTasks {
                 clients,
                 () -> engine.status().leaderId(),
                 () -> engine.status().index(),
-                () -> engine.status().term(),
+                engine::fingerprintOf,
                 setup.history(),
                 this::change,
                 setup.ownFigures(),

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -179,8 +180,8 @@ final class AddressSurvey {
     /// A member at an unlisted URL whose log lacks entries that this member has committed, as a copy of a disk from
     /// before those entries does. Its leader's snapshot would overwrite them.
     ///
-    /// @param term this member's
-    Optional<Located> olderCopy(long term) {
+    /// @param log see [ClusterView#fingerprintOf]
+    Optional<Located> olderCopy(LongUnaryOperator log) {
         return found().stream()
                 .filter(each -> each.report.member() != own.member() && each.report.stage() == Stage.SETTLED)
                 .filter(each -> own.history() != 0 && each.report.history() == own.history())
@@ -189,7 +190,7 @@ final class AddressSurvey {
                         && !own.listingOf(each.report.member()).isEmpty())
                 .filter(each -> Collections.disjoint(own.listingOf(each.report.member()), each.report.urls()))
                 .filter(each -> Objects.requireNonNullElse(each.report.arrival(), Arrival.NONE)
-                        .contradicts(own.index(), term))
+                        .contradicts(own.index(), log))
                 .findFirst();
     }
 

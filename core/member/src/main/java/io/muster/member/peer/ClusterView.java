@@ -53,8 +53,9 @@ public interface ClusterView {
         return 0;
     }
 
-    /// This member's Raft term; 0 while it has no usable data.
-    default long term() {
+    /// See [io.muster.consensus.RaftEngine#fingerprintOf]. Unlike the other methods, it is only for the engine's
+    // thread.
+    default long fingerprintOf(long index) {
         return 0;
     }
 

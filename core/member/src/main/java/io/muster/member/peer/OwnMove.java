@@ -4,7 +4,6 @@ import io.muster.member.peer.AddressReport.Stage;
 import io.muster.member.peer.AddressStatus.Obstacle;
 import io.muster.member.peer.AddressSurvey.Located;
 import io.muster.member.peer.AddressSurvey.Rival;
-import io.muster.storage.LogPosition;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -96,8 +95,8 @@ final class OwnMove {
         return survey != null && own && stage() == Stage.MOVING && confirmsOwnUrl(survey) && !keepsListing(survey);
     }
 
-    void settle(LogPosition termStart) {
-        residence.setArrivalTerm(termStart);
+    void settle(long termStart) {
+        residence.setArrival(Arrival.in(settings.cluster(), termStart));
         save(residence.addresses().settledAt(settings.cluster().appliedIndex()));
         forget();
     }
@@ -118,7 +117,7 @@ final class OwnMove {
         Rival rival = survey.rival().orElse(null);
         boolean certain = isCertain(rival, now);
         Optional<List<String>> vacated = survey.vacatedListing().filter(_ -> residence.followsFlags());
-        Optional<Located> copy = survey.olderCopy(settings.cluster().term())
+        Optional<Located> copy = survey.olderCopy(settings.cluster()::fingerprintOf)
                 .filter(_ -> settings.cluster().leaderId() == 0);
         if (copy.isPresent() && rival == null && stage != Stage.COPY) {
             stop(besideCopy(copy.get()), now);
@@ -257,7 +256,7 @@ final class OwnMove {
                 "this member stays out: member "
                         + Long.toHexString(other.report().member()) + " at " + other.url()
                         + " runs from an older copy of its disk, and its cluster lacks entries that this member has committed",
-                "keep this data directory; etcdctl backup --data-dir saves its writes. To serve them, stop the copies and start"
+                "keep this data directory, and do not run etcdctl readdress; etcdctl backup --data-dir saves its writes. To serve them, stop the copies and start"
                         + " the originals. To join the copies, run node-agent join");
     }
 

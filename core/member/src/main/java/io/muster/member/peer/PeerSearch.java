@@ -6,7 +6,6 @@ import io.muster.member.peer.AddressReport.Listing;
 import io.muster.member.peer.AddressReport.Seen;
 import io.muster.member.peer.AddressReport.Stage;
 import io.muster.member.peer.AddressSurvey.Located;
-import io.muster.storage.LogPosition;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -115,8 +114,8 @@ public final class PeerSearch {
 
     /// Records that this member has committed and applied its [#newUrls].
     ///
-    /// @param termStart the earliest known entry of the present term
-    public synchronized void settle(LogPosition termStart) {
+    /// @param termStart the first known entry of the present term
+    public synchronized void settle(long termStart) {
         move.settle(termStart);
         claimed = List.of();
     }
@@ -315,7 +314,7 @@ public final class PeerSearch {
         Map<String, AddressReply> replies = new HashMap<>();
         ended.requests.forEach((url, request) -> replies.put(url, request.join()));
         AddressSurvey survey = new AddressSurvey(report(), replies);
-        Optional<Located> copy = survey.olderCopy(cluster.term());
+        Optional<Located> copy = survey.olderCopy(cluster::fingerprintOf);
         move.judge(survey, now);
         claimed = move.stage() == Stage.MOVING ? move.urls() : List.of();
         if (copy.isEmpty()) {

@@ -1,7 +1,6 @@
 package io.muster.member.peer;
 
 import io.muster.common.os.Reason;
-import io.muster.storage.LogPosition;
 import io.muster.storage.ResidenceFile;
 import java.io.IOException;
 import java.util.List;
@@ -34,7 +33,7 @@ public final class Residence {
     private final Supplier<List<String>> addresses;
     private volatile @Nullable Stay stay;
     private volatile AddressRecord record = AddressRecord.NONE;
-    private volatile LogPosition arrivalTerm = LogPosition.NONE;
+    private volatile Arrival arrival = Arrival.NONE;
     private volatile boolean followsFlags;
 
     /// @param place the location of the files, and the advertised peer URLs
@@ -80,11 +79,8 @@ public final class Residence {
                     Stay.parse(lines).filter(found -> found.place.equals(place)).orElse(null);
             Residence residence = new Residence(file, place, addresses, stay);
             residence.record = recordIn(lines).orElse(AddressRecord.NONE);
-            residence.arrivalTerm = lines.stream()
-                    .skip(4)
-                    .findFirst()
-                    .flatMap(line -> LogPosition.parse(line + "\n"))
-                    .orElse(LogPosition.NONE);
+            residence.arrival =
+                    lines.stream().skip(4).findFirst().map(Arrival::parse).orElse(Arrival.NONE);
             if (isNew && saved.isEmpty()) {
                 residence.stay = new Stay(place, addresses.get(), advertised);
                 residence.save();
@@ -150,14 +146,12 @@ public final class Residence {
     }
 
     Arrival arrival() {
-        AddressRecord known = record;
-        LogPosition term = arrivalTerm;
-        return known.settledIndex() == 0 ? Arrival.NONE : new Arrival(known.settledIndex(), term.term(), term.index());
+        return arrival;
     }
 
-    /// See [Arrival#termIndex]. It is durable after [#save].
-    void setArrivalTerm(LogPosition start) {
-        arrivalTerm = start;
+    /// Takes effect at once, and is durable after [#save].
+    void setArrival(Arrival next) {
+        arrival = next;
     }
 
     /// The peer URLs that are known to lead to this process; empty if it may be a copy.
@@ -198,7 +192,7 @@ public final class Residence {
         Stay known = stay;
         try {
             file.save((known == null ? "\n\n\n" : known.toText()) + record.toText() + "\n"
-                    + (arrivalTerm.equals(LogPosition.NONE) ? "" : arrivalTerm.toText()));
+                    + (arrival.equals(Arrival.NONE) ? "" : arrival.toText() + "\n"));
         } catch (IOException e) {
             LOG.warn("cannot save where this member runs; after a restart, the others must dial it: {}", Reason.of(e));
         }

@@ -45,10 +45,17 @@ class AddressSurveyTest {
         assertFalse(admits("https://relay:2380", ben(NEW), ABSENT));
     }
 
-    /// Ann has applied entry 10 in term 3, and knows of no move.
+    /// Ann has applied entry 10, and knows of no move. Each of her entries has its index as its fingerprint.
     @ParameterizedTest
-    @CsvSource({"10, 3, 2, true", "12, 4, 10, true", "12, 4, 11, false", "12, 3, 5, false", "0, 0, 0, false"})
-    void aMoveAmongHerCommittedEntriesShowsAnOlderCopy(long index, long term, long termIndex, boolean copy) {
+    @CsvSource({
+        "10 2 2 3, true",
+        "14 10 7 7, true",
+        "14 9 9 7, true",
+        "14 9 9 10, false",
+        "14 11 7 7, false",
+        "0 0, false"
+    })
+    void aMoveAmongHerCommittedEntriesShowsAnOlderCopy(String arrival, boolean copy) {
         var moved = new AddressReport(
                 0xC1,
                 7,
@@ -60,12 +67,12 @@ class AddressSurveyTest {
                 List.of(NEW, OLD),
                 List.of(new Listing(BEN, List.of(NEW))),
                 List.of(),
-                new Arrival(index, term, termIndex));
+                Arrival.parse(arrival));
 
         assertEquals(
                 copy,
                 new AddressSurvey(OWN, Map.of(NEW, new AddressReply.Found(moved)))
-                        .olderCopy(3)
+                        .olderCopy(index -> index)
                         .isPresent());
     }
 
