@@ -54,7 +54,7 @@ public interface ClusterView {
     }
 
     /// See [io.muster.consensus.RaftEngine#fingerprintOf]. Unlike the other methods, it is only for the engine's
-    // thread.
+    /// thread.
     default long fingerprintOf(long index) {
         return 0;
     }

@@ -117,7 +117,7 @@ final class StopRules {
         // from this member or from each other.
         boolean noneWorks = voters.having(Weakness.Kind::isOutage).containsAll(voters.ids());
         // Waiting brings back none of these.
-        Set<Long> lost = voters.having(kind -> kind == Weakness.Kind.SILENT || kind == Weakness.Kind.NO_SPACE
+        Set<Long> lost = voters.having(kind -> (kind == Weakness.Kind.SILENT || kind == Weakness.Kind.NO_SPACE)
                 ? noneWorks
                 : kind == Weakness.Kind.DOWN || kind == Weakness.Kind.DIVERGED);
         boolean hasQuorum =
