@@ -232,7 +232,9 @@ final class MachineChecks {
             world.coverage().count(Item.BOOTSTRAP);
         }
         // A script adds its member even if a new machine has taken the place meanwhile.
-        if (history.voters().size() > machines.size() + scripted.size()) {
+        // A removed leader keeps its vote until it has handed over.
+        if (history.voters().stream().filter(id -> !history.isRemoved(id)).count()
+                > machines.size() + scripted.size()) {
             throw new Violation("the voters " + history.voters() + " exceed the target size");
         }
         ClusterMembers members = history.log().image().members();

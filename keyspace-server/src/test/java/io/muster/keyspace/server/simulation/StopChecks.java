@@ -156,7 +156,7 @@ record StopChecks(World world, Operator operator, Optional<Machines> machines) {
         }
         var _ = trial.runUntil(() -> released.size() == signalled.size(), POD_NANOS);
         pods.end();
-        if (trial.awaitStops() > 0 && replicas > 2 && !trial.lacksQuorumWithRoom()) {
+        if (trial.awaitStops() > 0 && replicas > 2 && !trial.lacksQuorumWithRoom() && !trial.hasSeenNoQuorum()) {
             trial.expectWrite(false, "pods have decided to stop");
         }
         trial.restart();

@@ -94,6 +94,16 @@ final class StopTrial {
         return !full.isEmpty() && fit < last.quorum();
     }
 
+    /// Whether the last observer has reached no quorum, also with the members that have stopped since.
+    boolean hasSeenNoQuorum() {
+        Voters last = observed.getLast();
+        Set<Long> down = last.having(kind -> kind == Kind.DOWN);
+        return last.ids().stream()
+                        .filter(id -> !down.contains(id) || stopped.stream().anyMatch(member -> member.id() == id))
+                        .count()
+                < last.quorum();
+    }
+
     boolean hasSeenFullMember() {
         return observed.stream()
                 .anyMatch(seen -> seen.first(kind -> kind == Kind.NO_SPACE).isPresent());
