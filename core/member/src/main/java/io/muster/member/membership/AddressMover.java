@@ -70,6 +70,7 @@ final class AddressMover {
     void tick() {
         PeerSearch search = links.search();
         search.tick(scheduler.nanoTime());
+        links.setBesideCopy(search.isBesideCopy());
         if (ticks++ % LOOK_TICKS == 0) {
             report(search.status());
         }

@@ -65,6 +65,7 @@ public final class PeerSearch {
     private final Map<Long, List<String>> told = new ConcurrentHashMap<>();
     private volatile Map<Long, Located> admitted = Map.of();
     private volatile List<String> claimed = List.of();
+    private volatile boolean besideCopy;
 
     // Guarded by this.
     private final OwnMove move;
@@ -120,19 +121,27 @@ public final class PeerSearch {
         claimed = List.of();
     }
 
+    /// Whether this member has no leader, and reaches an [AddressSurvey#olderCopy]. It must then count for no quorum,
+    /// or returning originals would form a second cluster with it.
+    public boolean isBesideCopy() {
+        return besideCopy;
+    }
+
     /// Whether a member counts at a URL that this one does not list.
     public boolean hasMoved(long member) {
         return admitted.containsKey(member);
     }
 
-    /// Asks once at the hints and at this member's former URLs, where no member is listed; see
+    /// Asks once at the hints, the callers' URLs and this member's former URLs, where no member is listed; see
     /// [AddressSurvey#secondQuorum].
     public synchronized CompletableFuture<Optional<String>> findSecondQuorum() {
         AddressReport own = report();
         Set<String> listed =
                 own.members().stream().flatMap(each -> each.urls().stream()).collect(Collectors.toSet());
         Map<String, CompletableFuture<AddressReply>> requests = new TreeMap<>();
-        usable(Stream.concat(own.used().stream(), hints.values().stream().flatMap(List::stream))
+        usable(Stream.of(List.of(own.used()), hints.values(), told.values())
+                        .flatMap(Collection::stream)
+                        .flatMap(List::stream)
                         .filter(url -> !listed.contains(url)))
                 .forEach(url -> requests.put(url, transport.exchange(url, own)));
         var found = new CompletableFuture<Optional<String>>();
@@ -293,7 +302,8 @@ public final class PeerSearch {
             completeAt = now;
         }
         Stage stage = move.stage();
-        return stage == Stage.CHECKING
+        return besideCopy
+                || stage == Stage.CHECKING
                 || stage == Stage.MOVING
                 || (stage == Stage.SETTLED
                         && (!announcements.isEmpty()
@@ -315,6 +325,7 @@ public final class PeerSearch {
         ended.requests.forEach((url, request) -> replies.put(url, request.join()));
         AddressSurvey survey = new AddressSurvey(report(), replies);
         Optional<Located> copy = survey.olderCopy(cluster::fingerprintOf);
+        besideCopy = copy.isPresent() && cluster.leaderId() == 0;
         move.judge(survey, now);
         claimed = move.stage() == Stage.MOVING ? move.urls() : List.of();
         if (copy.isEmpty()) {

@@ -33,6 +33,7 @@ public final class MemberLinks implements Outbox {
     private volatile Set<Long> excluded = Set.of();
     private volatile boolean muted;
     private volatile boolean fenced;
+    private volatile boolean besideCopy;
     private volatile LongPredicate waiting = _ -> false;
 
     public MemberLinks(IntSupplier clusterVersion, LongSupplier nanoTime) {
@@ -75,6 +76,11 @@ public final class MemberLinks implements Outbox {
     /// Like [#mute], for as long as this member is fenced.
     public void setFenced(boolean isFenced) {
         fenced = isFenced;
+    }
+
+    /// Like [#mute], for as long as [PeerSearch#isBesideCopy].
+    public void setBesideCopy(boolean isBesideCopy) {
+        besideCopy = isBesideCopy;
     }
 
     /// See [PeerLinks#isDisplaced].
@@ -152,6 +158,7 @@ public final class MemberLinks implements Outbox {
         return open != null
                 && !muted
                 && !fenced
+                && !besideCopy
                 && isAdmitted(to)
                 && (urgent.isUrgent(to, frame) ? open.sendUrgent(to, frame) : open.send(to, frame));
     }
