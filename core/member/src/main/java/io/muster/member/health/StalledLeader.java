@@ -4,14 +4,14 @@ import io.muster.consensus.MemberRole;
 import io.muster.consensus.RaftEngine;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Standing;
-/// Moves leadership away from a leader whose quorum needs a follower without memory, if another voter reaches a
-/// quorum with room. The full follower still responds, so Raft would keep the leader, which commits nothing.
-///
-/// @param figures asks a member for its figures
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
+/// Moves leadership away from a leader whose quorum needs a follower without memory, if another voter reaches a
+/// quorum with room. The full follower still responds, so Raft would keep the leader, which commits nothing.
+///
+/// @param figures asks a member for its figures
 public record StalledLeader(
         long self,
         RaftEngine engine,

@@ -2,16 +2,16 @@ package io.muster.member.peer;
 
 import java.util.List;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
 /// Where in the log a member's last move was committed. A member that does not know of the move has committed less, so
 /// the arrival tells a member that has moved from an older copy of its disk.
 ///
 /// @param index a Raft index at which the log listed the new URLs; 0 if the member has never moved
 /// @param termStart the first known entry of the term that has committed the move. Copies begin a term of their own
 /// @param fingerprints those of the entries from there on. The first entry of a term may be equal in two logs
-import java.util.stream.Collectors;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
-
 record Arrival(long index, long termStart, List<Long> fingerprints) {
     static final Arrival NONE = new Arrival(0, 0, List.of());
 

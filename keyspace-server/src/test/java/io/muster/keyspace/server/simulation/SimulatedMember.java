@@ -454,10 +454,14 @@ final class SimulatedMember {
         data.spoil(damage, random);
     }
 
+    /// A member that waits for its repair survives errors of its disk, and so does not notice a kill at a force.
+    boolean hasMissedKill() {
+        return isUp() && !isRunning() && data.disk().isStopped();
+    }
+
     /// Lets the disk be well from now on.
     void mendDisk() {
-        // A member that waits for its repair survives errors of its disk, and so has not noticed the kill.
-        if (isUp() && data.disk().isStopped()) {
+        if (hasMissedKill()) {
             kill();
         }
         forceNanos = 0;

@@ -108,7 +108,7 @@ record WorkingQuorum(SimulatedHistory history, List<SimulatedMember> members) {
     private static boolean works(SimulatedMember member, SimulatedHistory history) {
         MemberData data = member.data();
         return member.isUp()
-                && !data.disk().isStopped()
+                && !member.hasMissedKill()
                 && member.history() == history
                 && !member.isStalled(STALL_NANOS)
                 && !member.heap().isLimited()
