@@ -186,8 +186,8 @@ public record StartSettings(
     /// Whether a member that learns of its removal starts again, because only the cluster can tell if it was replaced
     /// or added again.
     ///
-    /// @param hadLeader whether it has followed a leader since its start. A script that removes such a member goes on
-    ///     to add and start it, and must find it stopped
+    /// @param hadLeader whether it has had a leader since its start. A script that removes such a member
+    ///     goes on to add and start it, and must find it stopped
     public boolean startsAgainAfterRemoval(boolean hadLeader) {
         return !forceNewCluster() && (joinsAutomatically() || (existing() && !isPod() && !hadLeader));
     }
