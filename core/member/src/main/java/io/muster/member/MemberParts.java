@@ -146,7 +146,8 @@ final class MemberParts {
                 this::afterLookAtHeap);
         this.memory = new MemoryQuorum(
                 new MemoryQuorum.Setup(self, store, keyspace::isEmptied, engine, links, election, scheduler), heap);
-        this.stalledLeader = new StalledLeader(self, engine, memory, links::figuresOf);
+        this.stalledLeader = new StalledLeader(
+                new StalledLeader.Setup(self, engine, memory, links::figuresOf, scheduler::nanoTime, election));
         keyspace.servedBy(engine, space, memory);
         this.history = new OwnHistory(storage, store, engine);
         this.histories = new HistoryWatch(history, engine, links, store, keyspace, scheduler);
