@@ -73,6 +73,8 @@ record DirectoryStore(Path root, DiskReserve reserve, DirectoryMark mark) implem
         access(() -> {
             try (InputStream in = Files.newInputStream(root.resolve(name))) {
                 reader.read(in);
+            } catch (AccessDeniedException e) {
+                throw UnreadableObject.refused(name, explain(e));
             }
         });
     }
@@ -131,11 +133,13 @@ record DirectoryStore(Path root, DiskReserve reserve, DirectoryMark mark) implem
                 var _ = mark.check();
             }
         } catch (AccessDeniedException e) {
-            throw new IOException(
-                    Reason.of(e) + "; users with different IDs need a common group that may write to " + root
-                            + " and its folders, and read its files",
-                    e);
+            throw new IOException(explain(e), e);
         }
+    }
+
+    private String explain(AccessDeniedException refusal) {
+        return Reason.of(refusal) + "; users with different IDs need a common group that may write to " + root
+                + " and its folders, and read its files";
     }
 
     private interface FileAction {

@@ -23,10 +23,12 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileFileLocation;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
@@ -62,7 +64,24 @@ record S3Settings(Optional<URI> endpoint, Optional<String> region, boolean pathS
                 .orElse(true);
     }
 
-    S3Client connect(S3Credentials credentials, ProxyRules proxies) throws IOException {
+    /// The last step of the SDK's chain for the region. Empty outside EC2, and for an endpoint that needs no region or
+    /// is not AWS's.
+    Optional<String> instanceRegion() {
+        boolean usEast1 = endpoint.map(URI::getHost)
+                .filter(host -> host.endsWith("s3.amazonaws.com") || host.contains("us-east-1"))
+                .isPresent();
+        if (!isAws() || usEast1) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new InstanceProfileRegionProvider().getRegion().id());
+        } catch (SdkException e) {
+            return Optional.empty();
+        }
+    }
+
+    /// @param region empty for us-east-1, from which AWS redirects
+    S3Client connect(Optional<String> region, S3Credentials credentials, ProxyRules proxies) throws IOException {
         S3ClientBuilder builder = S3Client.builder()
                 .httpClientBuilder(S3Connections.builder(trustManagers(), proxies))
                 .credentialsProvider(credentials)

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
@@ -26,7 +27,8 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /// Objects below a prefix of an S3 bucket.
-record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url, ReadRetries retries) implements ObjectStore {
+record S3Store(S3Clients clients, S3Credentials credentials, BackupUrl.S3 url, ReadRetries retries)
+        implements ObjectStore {
     static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
 
     // S3 only tells when an upload began.
@@ -35,13 +37,14 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url, ReadRet
     static ObjectStore open(BackupUrl.S3 url, ProxyRules proxies, ReadRetries retries) throws IOException {
         S3Settings settings = S3Settings.of(url);
         S3Credentials credentials = new S3Credentials(settings.isAws());
-        return new S3Store(settings.connect(credentials, proxies), credentials, url, retries);
+        return new S3Store(new S3Clients(settings, credentials, proxies), credentials, url, retries);
     }
 
     @Override
     public void put(String name, SnapshotContent content) throws IOException {
         call("write", () -> {
-            try (S3Upload upload = new S3Upload(s3, url.bucket(), url.prefix() + name)) {
+            try (S3Upload upload =
+                    new S3Upload(clients.get(), url.bucket(), url.prefix() + name, S3Encryption.of(url))) {
                 content.writeTo(upload);
                 upload.complete();
             }
@@ -51,15 +54,21 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url, ReadRet
     @Override
     public void get(String name, Reader reader) throws IOException {
         call("read", () -> {
-            try (S3Download in = new S3Download(s3, url.bucket(), url.prefix() + name, retries)) {
+            try (S3Download in = new S3Download(clients.get(), url.bucket(), url.prefix() + name, retries)) {
                 try {
                     reader.read(in);
                 } finally {
                     in.requireUnbroken();
                 }
             } catch (AwsServiceException e) {
+                if (e instanceof InvalidObjectStateException) {
+                    throw UnreadableObject.archived(name);
+                }
                 if (meansMissing(e, name)) {
                     throw new NoSuchFileException(url + name);
+                }
+                if (e.statusCode() == 403) {
+                    throw UnreadableObject.refused(name, explain(e));
                 }
                 throw e;
             }
@@ -126,7 +135,8 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url, ReadRet
     public void delete(String name) throws IOException {
         call("delete", () -> {
             try {
-                s3.deleteObject(request -> request.bucket(url.bucket()).key(url.prefix() + name));
+                clients.get()
+                        .deleteObject(request -> request.bucket(url.bucket()).key(url.prefix() + name));
             } catch (AwsServiceException e) {
                 // Unlike AWS, some servers report a missing key.
                 if (!meansMissing(e, name)) {
@@ -139,14 +149,16 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url, ReadRet
     @Override
     public void discardUnfinished(String folder, Instant now, Instant superseded) throws IOException {
         call("list or abort unfinished", () -> {
-            for (MultipartUpload upload : s3.listMultipartUploadsPaginator(
+            for (MultipartUpload upload : clients.get()
+                    .listMultipartUploadsPaginator(
                             request -> request.bucket(url.bucket()).prefix(url.prefix() + folder))
                     .uploads()) {
                 if (began(upload)
                         .orElse(now)
                         .isBefore(Collections.max(List.of(superseded, now.minus(ABANDONED_AFTER))))) {
-                    s3.abortMultipartUpload(request ->
-                            request.bucket(url.bucket()).key(upload.key()).uploadId(upload.uploadId()));
+                    clients.get().abortMultipartUpload(request -> request.bucket(url.bucket())
+                            .key(upload.key())
+                            .uploadId(upload.uploadId()));
                 }
             }
         });
@@ -154,7 +166,7 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url, ReadRet
 
     @Override
     public void close() {
-        s3.close();
+        clients.close();
     }
 
     // With a policy for one prefix, a server may give 403 for a missing key. Only a listing tells that from a refusal.
@@ -177,7 +189,7 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url, ReadRet
         ReadRetries.Attempts attempts = retries.of("the list of objects");
         while (true) {
             try {
-                ListObjectsV2Response page = s3.listObjectsV2(request.build());
+                ListObjectsV2Response page = clients.get().listObjectsV2(request.build());
                 attempts.progressed();
                 return page;
             } catch (SdkException e) {
@@ -188,15 +200,35 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url, ReadRet
         }
     }
 
-    private static boolean continues(ListObjectsV2Request.Builder request, ListObjectsV2Response page) {
-        String token = page.nextContinuationToken();
-        request.continuationToken(token);
-        return token != null && !token.isEmpty();
+    // Some servers refuse start-after beside a token, and some give no token with a truncated page.
+    private boolean continues(ListObjectsV2Request.Builder request, ListObjectsV2Response page) throws IOException {
+        String token = Objects.requireNonNullElse(page.nextContinuationToken(), "");
+        if (!Objects.requireNonNullElse(page.isTruncated(), !token.isEmpty())) {
+            return false;
+        }
+        ListObjectsV2Request last = request.build();
+        if (token.isEmpty()) {
+            // The character 0 follows the slash, so it skips all keys in a folder.
+            Stream.concat(
+                            page.contents().stream().map(S3Object::key),
+                            page.commonPrefixes().stream()
+                                    .map(folder -> folder.prefix().replaceFirst("/$", "0")))
+                    .max(Comparator.naturalOrder())
+                    .ifPresent(key -> request.continuationToken(null).startAfter(key));
+        } else {
+            request.continuationToken(token).startAfter(null);
+        }
+        if (request.build().equalsBySdkFields(last)) {
+            throw new IOException("cannot list objects in the bucket " + url.bucket()
+                    + ": the server says that the listing is incomplete, but does not continue it");
+        }
+        return true;
     }
 
     // SeaweedFS dates only the parts.
     private Optional<Instant> began(MultipartUpload upload) {
-        return Optional.ofNullable(upload.initiated()).or(() -> s3
+        return Optional.ofNullable(upload.initiated()).or(() -> clients
+                .get()
                 .listParts(request -> request.bucket(url.bucket())
                         .key(upload.key())
                         .uploadId(upload.uploadId())
@@ -215,6 +247,7 @@ record S3Store(S3Client s3, S3Credentials credentials, BackupUrl.S3 url, ReadRet
         try {
             requests.send();
         } catch (SdkException e) {
+            clients.afterFailure();
             throw new IOException("cannot " + verb + " objects in the bucket " + url.bucket() + ": " + explain(e), e);
         }
     }

@@ -22,12 +22,14 @@ final class S3Upload extends OutputStream {
     private final S3Client s3;
     private final String bucket;
     private final String key;
+    private final S3Encryption encryption;
     private final ByteString.Output buffer = ByteString.newOutput();
     private final MessageDigest md5 = Digests.md5();
     private final List<CompletedPart> parts = new ArrayList<>();
     private @Nullable String uploadId;
 
-    S3Upload(S3Client s3, String bucket, String key) {
+    S3Upload(S3Client s3, String bucket, String key, S3Encryption encryption) {
+        this.encryption = encryption;
         this.s3 = s3;
         this.bucket = bucket;
         this.key = key;
@@ -57,6 +59,8 @@ final class S3Upload extends OutputStream {
             s3.putObject(
                     request -> request.bucket(bucket)
                             .key(key)
+                            .serverSideEncryption(encryption.algorithm())
+                            .ssekmsKeyId(encryption.kmsKeyId())
                             .contentMD5(checksum())
                             .overrideConfiguration(this::limitTime),
                     body());
@@ -78,8 +82,10 @@ final class S3Upload extends OutputStream {
 
     private void sendPart() {
         if (uploadId == null) {
-            uploadId = s3.createMultipartUpload(
-                            request -> request.bucket(bucket).key(key))
+            uploadId = s3.createMultipartUpload(request -> request.bucket(bucket)
+                            .key(key)
+                            .serverSideEncryption(encryption.algorithm())
+                            .ssekmsKeyId(encryption.kmsKeyId()))
                     .uploadId();
         }
         int number = parts.size() + 1;

@@ -26,6 +26,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -127,6 +128,80 @@ class S3FaultsTest {
         }
         assertEquals(List.of("object"), names);
         assertEquals(1, warnings.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "<NextContinuationToken>next</NextContinuationToken>"})
+    void aTruncatedListingContinuesByItsTokenOrItsLastKey(String token) throws IOException {
+        List<String> queries = new CopyOnWriteArrayList<>();
+        serve(exchange -> {
+            queries.add(exchange.getRequestURI().getQuery());
+            respond(
+                    exchange,
+                    200,
+                    queries.size() == 1
+                            ? ONE_KEY.replace("<Contents>", "<IsTruncated>true</IsTruncated>" + token + "<Contents>")
+                            : ONE_KEY.replace("object", "other"));
+        });
+        List<String> names = new ArrayList<>();
+        try (ObjectStore store = open(Duration.ZERO)) {
+            store.list("t/", "a", "z", (name, _) -> names.add(name));
+        }
+        assertEquals(List.of("object", "other"), names);
+        assertEquals(token.isEmpty(), queries.getLast().contains("start-after=p/t/object"));
+        assertEquals(token.isEmpty(), queries.getLast().contains("start-after"));
+    }
+
+    @Test
+    void aListingThatNeverContinuesFails() throws IOException {
+        serve(exchange ->
+                respond(exchange, 200, "<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>"));
+        try (ObjectStore store = open(Duration.ZERO)) {
+            assertFails("the listing is incomplete", store::folders);
+        }
+    }
+
+    @Test
+    void anArchivedObjectIsNamedAsThat() throws IOException {
+        serve(exchange -> respond(exchange, 403, "<Error><Code>InvalidObjectState</Code></Error>"));
+        try (ObjectStore store = open(Duration.ZERO)) {
+            assertFails("t/object is in an archive storage class", () -> store.get("t/object", _ -> {}));
+        }
+    }
+
+    @Test
+    void uploadsHaveTheEncryptionHeaders() throws IOException {
+        List<String> headers = new CopyOnWriteArrayList<>();
+        serve(exchange -> {
+            if (!String.valueOf(exchange.getRequestURI().getQuery()).contains("uploadId")) {
+                headers.add(exchange.getRequestHeaders().getFirst("x-amz-server-side-encryption") + " "
+                        + exchange.getRequestHeaders().getFirst("x-amz-server-side-encryption-aws-kms-key-id"));
+            }
+            respond(
+                    exchange,
+                    200,
+                    exchange.getRequestMethod().equals("POST") ? "<Result><UploadId>1</UploadId></Result>" : "");
+        });
+        var url = (BackupUrl.S3) BackupUrl.parse("s3://bucket/p?sse-kms-key-id=alias/backup&endpoint=" + address());
+        try (ObjectStore store = S3Store.open(url, ProxyRules.NONE, new ReadRetries(Duration.ZERO, _ -> {}))) {
+            store.put("t/small", out -> out.write(1));
+            store.put("t/large", out -> out.write(new byte[9 << 20]));
+        }
+        assertEquals(List.of("aws:kms alias/backup", "aws:kms alias/backup"), headers);
+    }
+
+    @Test
+    void awsGetsTheRegionOfTheInstanceAndOtherServersDoNot() {
+        serve(exchange -> respond(
+                exchange, 200, exchange.getRequestMethod().equals("PUT") ? "token" : "{\"region\":\"eu-west-1\"}"));
+        System.setProperty("aws.ec2MetadataServiceEndpoint", address());
+        System.setProperty("aws.disableEc2Metadata", "false");
+
+        assertEquals(
+                Optional.of("eu-west-1"), new S3Settings(Optional.empty(), Optional.empty(), false).instanceRegion());
+        assertEquals(
+                Optional.empty(),
+                new S3Settings(Optional.of(URI.create(address())), Optional.empty(), true).instanceRegion());
     }
 
     @Test

@@ -70,14 +70,20 @@ public sealed interface BackupUrl {
                         case "endpoint" -> isEndpoint(value);
                         case "region" -> value.matches("[A-Za-z0-9-]+");
                         case "path-style" -> value.matches("true|false");
+                        case "sse" -> value.matches("AES256|aws:kms(:dsse)?");
+                        case "sse-kms-key-id" -> value.matches("[\\w:/-]+");
                         default ->
-                            throw new IllegalArgumentException(
-                                    "has no option \"" + name + "\"; use endpoint, region or path-style");
+                            throw new IllegalArgumentException("has no option \"" + name
+                                    + "\"; use endpoint, region, path-style, sse or sse-kms-key-id");
                     };
             if (!valid || options.put(name, value) != null) {
                 throw new IllegalArgumentException("cannot have " + option
-                        + "; give endpoint=https://HOST:PORT, region=NAME and path-style=false at most once each");
+                        + "; give endpoint=https://HOST:PORT, region=NAME, path-style=false, sse=AES256 or sse=aws:kms, and"
+                        + " sse-kms-key-id=KEY at most once each");
             }
+        }
+        if ("AES256".equals(options.get("sse")) && options.containsKey("sse-kms-key-id")) {
+            throw new IllegalArgumentException("cannot have sse-kms-key-id with sse=AES256; use sse=aws:kms");
         }
         return Map.copyOf(options);
     }
