@@ -42,6 +42,10 @@ record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
         void on(ObjectStore store, Optional<BackupKey> key) throws IOException, CommandFailure, InterruptedException;
     }
 
+    private interface Listing {
+        Catalog of(ObjectStore store, Optional<BackupKey> key) throws IOException;
+    }
+
     private interface Work {
         void on(Catalog catalog, FileProgress progress) throws IOException, CommandFailure, InterruptedException;
     }
@@ -89,10 +93,11 @@ record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
         RestorePoint point = point(run.line());
         SnapshotVerbs.Destination to = SnapshotVerbs.destination(run, terminal);
         DataDirCommands directories = new DataDirCommands(terminal, to.options().replace());
-        return perform((catalog, progress) -> {
+        return perform((store, key) -> Catalog.readFor(point, store, key, timeline()), (catalog, progress) -> {
             directories.prepare(to.paths());
             Optional<LateRestore> late = lateRestore(catalog, to.cluster());
-            Inventory inventory = late.isPresent() ? late.get().select(catalog, point) : catalog.select(point);
+            Inventory inventory =
+                    late.isPresent() ? late.get().select(catalog, point) : catalog.select(point, this::warn);
             var rebuild = new Rebuild(inventory, point, !to.options().skipHashCheck(), progress::at, this::warn);
             Rebuild.Reached reached = rebuild.intoTargetFor(to.paths().data(), state -> (origin, image, v3) -> {
                 BackupOrigin begins = late.isPresent() ? late.get().originOf(state) : catalog.originOf(state, point);
@@ -199,10 +204,20 @@ record BackupCommands(BackupUrl url, Invocation run, Terminal terminal) {
         }
     }
 
+    private String timeline() {
+        return run.line().text(BackupVerbs.TIMELINE);
+    }
+
     private ExitCode perform(Work work) throws CommandFailure, InterruptedException {
-        return withStore((store, key) -> work.on(
-                Catalog.read(store, key, run.line().text(BackupVerbs.TIMELINE)),
-                new FileProgress(url.toString(), terminal)));
+        return perform((store, key) -> Catalog.read(store, key, timeline()), work);
+    }
+
+    private ExitCode perform(Listing listing, Work work) throws CommandFailure, InterruptedException {
+        return withStore((store, key) -> {
+            Catalog catalog = listing.of(store, key);
+            catalog.unreadable().forEach(this::warn);
+            work.on(catalog, new FileProgress(url.toString(), terminal));
+        });
     }
 
     private ExitCode withStore(StoreWork work) throws CommandFailure, InterruptedException {

@@ -68,10 +68,19 @@ record BackupListing(Catalog catalog, Terminal terminal) {
         }
     }
 
+    // Two members may each begin a timeline at a cluster's first start.
+    private boolean isWithinDefault(Inventory timeline) {
+        BackupLineage lineage = catalog.lineage();
+        return lineage.chosen()
+                .filter(chosen -> chosen.hasSnapshot()
+                        && lineage.contains(chosen, lineage.find(timeline.id()).orElseThrow()))
+                .isPresent();
+    }
+
     void print(String format) throws IOException {
         List<Line> lines = new ArrayList<>();
         for (Inventory each : catalog.timelines()) {
-            if (each.snapshots().isEmpty()) {
+            if (each.snapshots().isEmpty() && !isWithinDefault(each)) {
                 terminal.printError("Warning: the timeline " + each.id() + " has no full snapshot");
             }
             for (Inventory.Period period : each.periods()) {

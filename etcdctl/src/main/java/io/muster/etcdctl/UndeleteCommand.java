@@ -94,7 +94,7 @@ record UndeleteCommand(
         Path room = room();
         Instant now = Instant.now();
         Catalog catalog = read(store, head -> !head.time().isBefore(now));
-        Inventory inventory = catalog.select(point);
+        Inventory inventory = catalog.select(point, this::warn);
         Instant wanted = inventory.periods().getLast().to().minus(run.line().duration(UndeleteVerb.SINCE));
         RestorePoint start = DeletionScan.start(
                 inventory, wanted, run.line().isGiven(UndeleteVerb.SINCE) ? Long.MAX_VALUE : MAX_SEARCHED_BYTES);
@@ -127,7 +127,7 @@ record UndeleteCommand(
             case RestorePoint.Newest _ -> true;
         });
         FileProgress progress = new FileProgress(url.toString(), terminal);
-        var rebuild = new Rebuild(catalog.select(point), point, true, progress::at, this::warn);
+        var rebuild = new Rebuild(catalog.select(point, this::warn), point, true, progress::at, this::warn);
         var undeletion = new Undeletion(
                 catalog,
                 !run.line().text(BackupVerbs.TIMELINE).isEmpty(),

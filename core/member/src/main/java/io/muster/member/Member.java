@@ -47,6 +47,7 @@ import io.muster.member.replica.AppliedState;
 import io.muster.member.replica.Machine;
 import io.muster.member.replica.MemberSettings;
 import io.muster.member.replica.RaftSettings;
+import io.muster.member.replica.RequestGate;
 import io.muster.member.v3.V3Damage;
 import io.muster.member.v3.V3Log;
 import io.muster.member.voters.Observation;
@@ -384,6 +385,11 @@ public final class Member implements MemberView, AutoCloseable {
     /// Whether this member cannot dial the other one, and uses the connection that the other one has opened.
     public boolean isOneWay(long other) {
         return parts.links.isOneWay(other);
+    }
+
+    /// See [RequestGate].
+    public void guardWith(RequestGate gate) {
+        parts.keyspace.guardWith(gate);
     }
 
     /// Whether it has known a leader since its start.

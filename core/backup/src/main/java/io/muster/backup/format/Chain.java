@@ -2,7 +2,6 @@ package io.muster.backup.format;
 
 import io.muster.backup.format.BackupObject.Changes;
 import io.muster.backup.format.BackupObject.Full;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,15 +22,6 @@ public record Chain(Full snapshot, List<Changes> changes) {
 
     public BackupObject last() {
         return changes.isEmpty() ? snapshot : changes.getLast();
-    }
-
-    /// The index of the last object that ends no later than a time.
-    public long lastIndexAt(Instant time) {
-        return changes.stream()
-                .filter(each -> !each.time().isAfter(time))
-                .mapToLong(Changes::index)
-                .max()
-                .orElse(snapshot.index());
     }
 
     public long changedBytes() {

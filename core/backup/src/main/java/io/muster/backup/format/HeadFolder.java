@@ -1,6 +1,7 @@
 package io.muster.backup.format;
 
 import io.muster.backup.store.ObjectStore;
+import io.muster.backup.store.UnreadableObject;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -193,6 +194,8 @@ public record HeadFolder(ObjectStore store, TimelineId id) {
             store.get(name, in -> bytes.write(in.readNBytes(MAX_BYTES)));
         } catch (NoSuchFileException e) {
             throw new DamagedObject(name, "is missing");
+        } catch (UnreadableObject e) {
+            throw e.isArchived() ? new DamagedObject(name, UnreadableObject.ARCHIVED) : e;
         }
         return Envelope.open(name, bytes.toByteArray());
     }

@@ -3,6 +3,7 @@ package io.muster.backup.format;
 import io.muster.backup.format.BackupObject.Changes;
 import io.muster.backup.format.BackupObject.Full;
 import io.muster.backup.store.ObjectStore;
+import io.muster.backup.store.UnreadableObject;
 import io.muster.common.bytes.ByteSink;
 import io.muster.common.os.Reason;
 import io.muster.keyspace.wire.V3Mark;
@@ -26,11 +27,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Reads and writes the objects in a timeline's folder, whichever [Branch] they belong to.
 public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key) {
     // That of the object which stops 0.3.0. Listings end before it.
     private static final long STOP_INDEX = Long.MAX_VALUE - 1;
+    // Objects overlap only where two members have uploaded at once.
+    private static final int OVERLAPS_MAX = 16;
     private static final Comparator<BackupObject> ORDER =
             Comparator.comparingLong(BackupObject::index).thenComparing(BackupObject::time);
 
@@ -69,7 +73,12 @@ public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key
 
     /// The same check, as far as it is possible also without a head.
     public void requireKey() throws IOException {
-        Optional<Head> head = soundHead();
+        Optional<Head> head;
+        try {
+            head = soundHead();
+        } catch (UnreadableObject e) {
+            head = Optional.empty();
+        }
         if (head.isPresent()) {
             requireKeyOf(head.get());
         } else if (key.isEmpty() && snapshots().stream().anyMatch(Full::encrypted)) {
@@ -105,6 +114,42 @@ public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key
     public List<Branch> branchesAfter(long index) throws IOException {
         // In this order, what a running cluster adds meanwhile leaves no apparent gap.
         return BranchSorter.sort(this, soundHead(), snapshotsAfter(index), changesAfter(index));
+    }
+
+    /// Like [#branchesAfter], from no earlier than the newest snapshot, and at least with the objects after the head.
+    /// A single branch has all snapshots. A fork that ends earlier goes unnoticed.
+    public List<Branch> recentBranches(long listedThrough) throws IOException {
+        Optional<Head> head = soundHead();
+        List<Full> snapshots = snapshots();
+        long base = snapshots.isEmpty() ? -1 : snapshots.getLast().index() - 1;
+        long after = head.map(found -> Math.min(found.index() - 1, Math.max(base, listedThrough)))
+                .orElse(base);
+        List<Changes> changes = changesAfter(after);
+        List<Branch> recent = BranchSorter.sort(
+                this,
+                head,
+                snapshots.stream().filter(each -> each.index() > after).toList(),
+                changes);
+        return recent.size() > 1 ? branches() : List.of(new Branch(id, head, snapshots, changes, Long.MAX_VALUE));
+    }
+
+    /// The object that has an entry, from one short listing.
+    public Optional<Changes> changesWith(long index) throws IOException {
+        return store.first(id.folder() + "/" + BackupObject.CHANGES, BackupObject.sortKey(index), OVERLAPS_MAX).stream()
+                .flatMap(name -> BackupObject.parse(name, 0).stream())
+                .flatMap(object -> object instanceof Changes changes ? Stream.of(changes) : Stream.empty())
+                .filter(each -> each.first() <= index && each.index() < STOP_INDEX)
+                .findFirst();
+    }
+
+    /// Why [#soundHead] is empty.
+    public String headProblem() throws IOException {
+        try {
+            var _ = head();
+        } catch (DamagedObject e) {
+            return Reason.of(e);
+        }
+        return "the object " + id + "/head is missing or damaged";
     }
 
     /// Whether these objects are from several logs.
@@ -272,6 +317,8 @@ public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key
             store.get(name, reader);
         } catch (NoSuchFileException e) {
             throw new DamagedObject(name, "is missing");
+        } catch (UnreadableObject e) {
+            throw e.isArchived() ? new DamagedObject(name, UnreadableObject.ARCHIVED) : e;
         }
     }
 

@@ -4,6 +4,7 @@ import io.muster.backup.format.TimelineId;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// What is recorded of one timeline. Facts are only ever added, so records can be merged in any order, and a lost one
 /// hides no write.
@@ -43,6 +44,14 @@ public record Ancestry(
     /// For a member's record, which must not sign an operator's choice.
     public Ancestry withoutDrop() {
         return new Ancestry(continued, shares, origin, arrivals, 0);
+    }
+
+    /// The timelines that it names.
+    Stream<TimelineId> mentioned() {
+        return Stream.concat(
+                continued.stream(),
+                Stream.of(shares, origin.contains(), origin.drops())
+                        .flatMap(extents -> extents.indexes().keySet().stream()));
     }
 
     /// Without what it says of other timelines.

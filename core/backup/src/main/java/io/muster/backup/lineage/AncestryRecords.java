@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -44,14 +45,7 @@ public final class AncestryRecords {
     /// @param encrypted with a key, only signed records can say something of these timelines
     Ancestry read(TimelineId timeline, Set<TimelineId> encrypted) throws IOException {
         Ancestry sum = Ancestry.UNKNOWN;
-        for (String name : names(timeline)) {
-            if (!known.containsKey(name)) {
-                download(name).ifPresent(stored -> known.put(name, stored));
-            }
-            Stored stored = known.get(name);
-            if (stored == null || !stored.timeline.equals(timeline.toString())) {
-                continue;
-            }
+        for (Stored stored : sound(timeline).values()) {
             if (stored.signed || key.isEmpty()) {
                 sum = sum.plus(stored.ancestry);
             } else if (!encrypted.contains(timeline)) {
@@ -61,10 +55,58 @@ public final class AncestryRecords {
         return sum;
     }
 
-    /// Adds a record.
+    /// Replaces a timeline's records with one new record, so that a restore needs no object older than its snapshot.
+    public void renew(TimelineId timeline, Instant now) throws IOException {
+        Map<String, Stored> old = sound(timeline);
+        old.values().removeIf(stored -> !stored.signed && key.isPresent());
+        if (old.isEmpty()) {
+            return;
+        }
+        String renewed = add(
+                timeline, old.values().stream().map(Stored::ancestry).reduce(Ancestry.UNKNOWN, Ancestry::plus), now);
+        old.remove(renewed);
+        try {
+            for (String name : old.keySet()) {
+                store.delete(name);
+            }
+        } catch (IOException e) {
+            // A write-once target keeps them, and they say nothing else.
+        }
+    }
+
+    // By name. A renewal may replace the records between the listing and the downloads.
+    private Map<String, Stored> sound(TimelineId timeline) throws IOException {
+        List<String> names = names(timeline);
+        if (!downloadAll(names)) {
+            List<String> again = names(timeline);
+            if (!again.equals(names)) {
+                names = again;
+                var _ = downloadAll(names);
+            }
+        }
+        Map<String, Stored> sound = new TreeMap<>();
+        for (String name : names) {
+            Stored stored = known.get(name);
+            if (stored != null && stored.timeline.equals(timeline.toString())) {
+                sound.put(name, stored);
+            }
+        }
+        return sound;
+    }
+
+    private boolean downloadAll(List<String> names) throws IOException {
+        for (String name : names) {
+            if (!known.containsKey(name)) {
+                download(name).ifPresent(stored -> known.put(name, stored));
+            }
+        }
+        return known.keySet().containsAll(names);
+    }
+
+    /// Adds a record, and returns its name.
     ///
     /// @param now keeps it from having the name of a damaged one, which the target may refuse to replace
-    public void add(TimelineId timeline, Ancestry ancestry, Instant now) throws IOException {
+    public String add(TimelineId timeline, Ancestry ancestry, Instant now) throws IOException {
         String content = ancestry.addTo(
                         new FactLines().add("timeline", timeline).add("time", now))
                 .toText();
@@ -75,6 +117,7 @@ public final class AncestryRecords {
         if (!names(timeline).contains(name)) {
             throw new IOException("the target has accepted the object " + name + ", but does not list it");
         }
+        return name;
     }
 
     public boolean exist(TimelineId timeline) throws IOException {

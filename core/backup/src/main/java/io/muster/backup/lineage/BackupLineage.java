@@ -186,12 +186,8 @@ public record BackupLineage(List<TimelineSummary> timelines) {
     /// timeline that took the name of a deleted one.
     public int lastNumber(TimelineId ofHistory) {
         return timelines.stream()
-                .flatMap(each -> Stream.of(
-                        Extents.of(each.whole()),
-                        each.ancestry().shares(),
-                        each.ancestry().origin().contains(),
-                        each.ancestry().origin().drops()))
-                .flatMap(extents -> extents.indexes().keySet().stream())
+                .flatMap(each ->
+                        Stream.concat(Stream.of(each.id()), each.ancestry().mentioned()))
                 .filter(ofHistory::sharesHistoryWith)
                 .mapToInt(TimelineId::number)
                 .max()

@@ -9,39 +9,64 @@ import io.muster.backup.format.LogPoint;
 import io.muster.backup.format.Timeline;
 import io.muster.backup.format.TimelineId;
 import io.muster.backup.store.ObjectStore;
+import io.muster.backup.store.UnreadableObject;
+import io.muster.common.os.Reason;
 import io.muster.member.backup.BackupKey;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reads the [BackupLineage] of a target. Most reads list only the new objects. For one thread.
+/// Reads the [BackupLineage] of a target. The first read lists each timeline from its newest snapshot on, and most
+/// later reads list only the new objects. For one thread at a time.
 public final class LineageReader {
     // A delayed upload can fork a folder before the part that is listed.
-    static final int READS_PER_FULL_LISTING = 16;
+    static final int READS_PER_LOOK_BACK = 16;
+    // At the default lag, a look reaches further back than S3 lets an upload be delayed.
+    private static final int LOOKS_REPEATED = 4;
 
-    private final ObjectStore store;
+    private final ReadableObjects store;
     private final Optional<BackupKey> key;
     private final AncestryRecords records;
     // For the folders that had a single log, the index before its end.
     private final Map<TimelineId, Long> listedThrough = new HashMap<>();
+    private final Deque<Map<TimelineId, Long>> atEarlierLooks = new ArrayDeque<>();
     private final Map<Search, Boolean> searched = new HashMap<>();
+    private final Set<TimelineId> forked = new HashSet<>();
+    private final Set<TimelineId> mentionedBranches = new HashSet<>();
     private List<TimelineId> folders = List.of();
     private int reads;
 
     private record Search(LogPoint point, TimelineId timeline) {}
 
+    /// How much of each timeline is listed.
+    public enum Depth {
+        /// What its newest state needs.
+        RECENT,
+        /// Also the objects of past states, among which an old fork shows.
+        ALL
+    }
+
+    /// A lineage, and what it was read from.
+    ///
+    /// @param unreadable describes the objects that it does without
+    public record Listing(BackupLineage lineage, List<Branch> branches, List<String> unreadable) {}
+
     public LineageReader(ObjectStore store, Optional<BackupKey> key) {
-        this.store = store;
+        this.store = new ReadableObjects(store);
         this.key = key;
-        this.records = new AncestryRecords(store, key);
+        this.records = new AncestryRecords(this.store, key);
     }
 
     public AncestryRecords records() {
@@ -49,11 +74,13 @@ public final class LineageReader {
     }
 
     public BackupLineage read() throws IOException {
-        return readAround("");
+        return list(Depth.RECENT, "").lineage();
     }
 
-    /// Like [#read], but if a timeline is named, leaves out the other folders that cannot be read.
-    public BackupLineage readAround(String named) throws IOException {
+    /// Reads the lineage, and keeps the listed objects.
+    ///
+    /// @param named if not empty, the other timelines' folders are left out if they cannot be read
+    public Listing list(Depth depth, String named) throws IOException {
         List<TimelineId> present = TimelineId.in(store);
         // Clusters that find themselves in one folder leave it for new ones.
         if (!Set.copyOf(present).equals(Set.copyOf(folders))) {
@@ -61,13 +88,13 @@ public final class LineageReader {
             listedThrough.clear();
             searched.clear();
         }
-        if (++reads % READS_PER_FULL_LISTING == 0) {
-            listedThrough.clear();
+        if (++reads % READS_PER_LOOK_BACK == 0) {
+            lookBack();
         }
         List<Branch> branches = new ArrayList<>();
         for (TimelineId id : present) {
             try {
-                branches.addAll(branches(new Timeline(store, id, key)));
+                branches.addAll(branches(new Timeline(store, id, key), depth));
             } catch (IOException e) {
                 if (named.isEmpty() || (named + ".").startsWith(id + ".")) {
                     throw e;
@@ -84,26 +111,61 @@ public final class LineageReader {
         for (Branch branch : branches) {
             timelines.add(summary(branch, ancestry(branch, branches, encrypted)));
         }
-        return withProofs(new BackupLineage(timelines));
+        if (depth == Depth.RECENT && learnForks(timelines)) {
+            return list(depth, named);
+        }
+        return new Listing(withProofs(new BackupLineage(timelines)), branches, unreadable(branches));
     }
 
-    private List<Branch> branches(Timeline timeline) throws IOException {
-        Long listed = listedThrough.remove(timeline.id());
-        if (listed != null) {
-            List<Branch> recent = timeline.branchesAfter(listed);
-            Branch first = recent.getFirst();
-            if (recent.size() == 1
-                    && first.head().filter(head -> head.index() > listed).isPresent()) {
-                listedThrough.put(timeline.id(), first.head().orElseThrow().index() - 1);
-                return List.of(new Branch(
-                        first.id(), first.head(), timeline.snapshots(), first.changes(), first.sharedIndex()));
+    /// Makes the next read list all objects of a folder.
+    public void suspectFork(TimelineId folder) {
+        forked.add(folder);
+    }
+
+    // A cluster that leaves a forked folder records its branch, which shows a fork before the newest snapshot.
+    private boolean learnForks(List<TimelineSummary> timelines) {
+        boolean learned = false;
+        for (TimelineId id :
+                timelines.stream().flatMap(each -> each.ancestry().mentioned()).toList()) {
+            if (!id.branch().isEmpty() && mentionedBranches.add(id) && folders.contains(id.withBranch(""))) {
+                learned |= forked.add(id.withBranch(""));
             }
         }
-        List<Branch> all = timeline.branches();
-        if (all.size() == 1) {
-            all.getFirst().head().ifPresent(head -> listedThrough.put(timeline.id(), head.index() - 1));
+        return learned;
+    }
+
+    private void lookBack() {
+        atEarlierLooks.addLast(Map.copyOf(listedThrough));
+        listedThrough.clear();
+        if (atEarlierLooks.size() > LOOKS_REPEATED) {
+            listedThrough.putAll(atEarlierLooks.removeFirst());
         }
-        return all;
+    }
+
+    private List<Branch> branches(Timeline timeline, Depth depth) throws IOException {
+        long listed = Objects.requireNonNullElse(listedThrough.remove(timeline.id()), -1L);
+        List<Branch> found = depth == Depth.ALL || forked.contains(timeline.id())
+                ? timeline.branches()
+                : timeline.recentBranches(listed);
+        if (found.size() == 1) {
+            forked.remove(timeline.id());
+            found.getFirst().head().ifPresent(head -> listedThrough.put(timeline.id(), head.index() - 1));
+        } else {
+            forked.add(timeline.id());
+        }
+        return found;
+    }
+
+    // If every head is refused, the fault is in the credentials.
+    private List<String> unreadable(List<Branch> branches) throws IOException {
+        List<UnreadableObject> skipped = store.takeSkipped();
+        for (UnreadableObject each : skipped) {
+            if (!each.isArchived()
+                    && branches.stream().allMatch(branch -> branch.head().isEmpty())) {
+                throw each;
+            }
+        }
+        return skipped.stream().map(Reason::of).toList();
     }
 
     private Ancestry ancestry(Branch branch, List<Branch> all, Set<TimelineId> encrypted) throws IOException {
@@ -162,9 +224,7 @@ public final class LineageReader {
     }
 
     private static boolean isIn(Timeline timeline, LogPoint point) throws IOException {
-        Optional<Changes> object = timeline.changesAfter(point.index() - 1).stream()
-                .filter(each -> each.first() <= point.index())
-                .findFirst();
+        Optional<Changes> object = timeline.changesWith(point.index());
         // The changes up to the oldest snapshot expire.
         return object.isPresent()
                 ? timeline.pointIn(object.get(), point.index()).equals(Optional.of(point))

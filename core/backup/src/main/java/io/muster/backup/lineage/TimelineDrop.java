@@ -16,7 +16,7 @@ public record TimelineDrop(ObjectStore store, Optional<BackupKey> key) {
     /// @throws IOException before any change if a name is unknown, or if nothing would be left to restore
     public BackupLineage perform(List<String> names, Instant now) throws IOException {
         LineageReader reader = new LineageReader(store, key);
-        BackupLineage before = reader.read();
+        BackupLineage before = reader.list(LineageReader.Depth.ALL, "").lineage();
         List<TimelineSummary> dropped = new ArrayList<>();
         for (String name : names) {
             dropped.add(before.timelines().stream()

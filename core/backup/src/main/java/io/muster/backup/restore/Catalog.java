@@ -5,63 +5,79 @@ import io.muster.backup.format.TimelineId;
 import io.muster.backup.lineage.BackupLineage;
 import io.muster.backup.lineage.BackupOrigin;
 import io.muster.backup.lineage.LineageReader;
+import io.muster.backup.lineage.LineageReader.Depth;
 import io.muster.backup.lineage.LineageText;
 import io.muster.backup.lineage.LogPrefix;
 import io.muster.backup.lineage.TimelineSummary;
 import io.muster.backup.store.ObjectStore;
 import io.muster.member.backup.BackupKey;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// The timelines at a backup URL, oldest first, and the choice among them.
 ///
 /// @param lineage of all timelines, also if one is named
 /// @param named whether the operator has named the one timeline
-public record Catalog(List<Inventory> timelines, BackupLineage lineage, boolean named) {
-    /// Lists the timelines.
+/// @param unreadable describes the objects that the lineage does without
+public record Catalog(List<Inventory> timelines, BackupLineage lineage, boolean named, List<String> unreadable) {
+    /// Lists the timelines with all their objects.
     ///
     /// @param only the name of one, or empty for all
     /// @throws IOException also if there is none
     public static Catalog read(ObjectStore store, Optional<BackupKey> key, String only) throws IOException {
-        // First, so that the objects reach at least as far as it says.
-        BackupLineage lineage = new LineageReader(store, key).readAround(only);
-        List<Inventory> found = new ArrayList<>();
-        List<TimelineId> wanted = lineage.timelines().stream()
-                .map(TimelineSummary::id)
-                .filter(id -> only.isEmpty() || only.equals(id.toString()))
+        return read(store, key, only, Depth.ALL);
+    }
+
+    /// The same with only the objects that the restore of a state needs.
+    public static Catalog readFor(RestorePoint point, ObjectStore store, Optional<BackupKey> key, String only)
+            throws IOException {
+        // The branch of an old fork has a name only in a listing of all objects.
+        return read(
+                store,
+                key,
+                only,
+                point instanceof RestorePoint.Newest && !only.contains(".") ? Depth.RECENT : Depth.ALL);
+    }
+
+    private static Catalog read(ObjectStore store, Optional<BackupKey> key, String only, Depth depth)
+            throws IOException {
+        LineageReader.Listing listing = new LineageReader(store, key).list(depth, only);
+        List<Inventory> found = listing.branches().stream()
+                .filter(branch -> only.isEmpty() || only.equals(branch.id().toString()))
+                .map(branch -> Inventory.of(new Timeline(store, branch.id(), key), branch))
+                .sorted(Comparator.comparing(Inventory::start))
+                .map(each -> depth == Depth.ALL ? each : each.fromNewestSnapshot())
                 .toList();
-        for (TimelineId folder :
-                wanted.stream().map(id -> id.withBranch("")).distinct().toList()) {
-            found.addAll(Inventory.allOf(new Timeline(store, folder, key)));
-        }
-        if (found.stream()
-                .anyMatch(each -> !each.isEmpty() && lineage.find(each.id()).isEmpty())) {
-            throw new IOException("a timeline has forked while it was read; try again");
-        }
-        found.removeIf(each -> each.isEmpty() || !wanted.contains(each.id()));
         if (found.isEmpty()) {
             throw new IOException(
                     only.isEmpty()
                             ? "there is no backup; use the members' --backup-url"
                             : "there is no timeline " + only + "; etcdctl backup list shows the names");
         }
-        found.sort(Comparator.comparing(Inventory::start));
-        return new Catalog(found, lineage, !only.isEmpty());
+        return new Catalog(found, listing.lineage(), !only.isEmpty(), listing.unreadable());
     }
 
     /// The timeline that has a state.
     ///
     /// @throws IOException if none has it, or if the choice would be a guess
     public Inventory select(RestorePoint point) throws IOException {
+        return select(point, _ -> {});
+    }
+
+    /// The same, with a warning if wrong dates make the choice uncertain.
+    public Inventory select(RestorePoint point, Consumer<String> warnings) throws IOException {
         if (point instanceof RestorePoint.Newest) {
             return newest();
         }
         List<Inventory> begun = timelines.stream()
-                .filter(each -> !point.bases(each.snapshots()).isEmpty())
+                .filter(each -> !each.bases(point).isEmpty())
+                .filter(each -> !(point instanceof RestorePoint.AtTime(Instant time))
+                        || new EarlyStart(lineage, timelines, time).admits(each, warnings))
                 .toList();
         if (begun.isEmpty()) {
             throw new IOException(point + " is before the oldest full snapshot. The backup has:" + periods());

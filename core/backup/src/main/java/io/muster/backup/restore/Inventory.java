@@ -3,6 +3,7 @@ package io.muster.backup.restore;
 import io.muster.backup.format.BackupObject;
 import io.muster.backup.format.BackupObject.Changes;
 import io.muster.backup.format.BackupObject.Full;
+import io.muster.backup.format.Branch;
 import io.muster.backup.format.Chain;
 import io.muster.backup.format.Head;
 import io.muster.backup.format.Timeline;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The objects of a timeline at one moment, oldest first.
 ///
@@ -31,23 +33,32 @@ public record Inventory(Timeline timeline, Optional<Head> head, List<Full> snaps
             long bytes,
             Optional<String> gap) {}
 
-    /// One for each branch of a timeline's folder.
-    static List<Inventory> allOf(Timeline timeline) throws IOException {
+    /// @param folder any timeline of the branch's folder
+    static Inventory of(Timeline folder, Branch branch) {
+        return new Inventory(
+                new Timeline(folder.store(), branch.id(), folder.key()),
+                branch.head(),
+                branch.snapshots(),
+                branch.changes());
+    }
+
+    /// The same timeline, with all objects that it has now.
+    Inventory listedAgain() throws IOException {
         return timeline.branches().stream()
-                .map(branch -> new Inventory(
-                        new Timeline(timeline.store(), branch.id(), timeline.key()),
-                        branch.head(),
-                        branch.snapshots(),
-                        branch.changes()))
-                .toList();
+                .filter(each -> each.id().equals(id()))
+                .map(each -> of(timeline, each))
+                .findFirst()
+                .orElseThrow(() -> new IOException("the timeline " + id() + " has forked meanwhile"));
+    }
+
+    /// For a listing that has only the changes after the newest snapshot.
+    Inventory fromNewestSnapshot() {
+        return new Inventory(
+                timeline, head, snapshots.reversed().stream().limit(1).toList(), changes);
     }
 
     public TimelineId id() {
         return timeline.id();
-    }
-
-    boolean isEmpty() {
-        return head.isEmpty() && snapshots.isEmpty() && changes.isEmpty();
     }
 
     // By the order of the log, because a clock may have been wrong in between.
@@ -62,19 +73,38 @@ public record Inventory(Timeline timeline, Optional<Head> head, List<Full> snaps
                         : changes.getLast().time());
     }
 
-    /// Whether the log passes a time, and later returns to before it.
-    boolean repeats(Instant time) {
-        return changes.stream()
-                .dropWhile(each -> !each.time().isAfter(time.plusSeconds(1)))
-                .anyMatch(each -> !each.time().isAfter(time));
+    /// The snapshots that a restore can start from, best first.
+    List<Full> bases(RestorePoint point) {
+        return switch (point) {
+            case RestorePoint.Newest _ -> snapshots.reversed();
+            case RestorePoint.AtTime(Instant time) -> {
+                long index = snapshots.isEmpty() ? -1 : Moment.of(this, time).index();
+                yield snapshots.reversed().stream()
+                        .filter(each -> each.index() <= index)
+                        .toList();
+            }
+            // A snapshot at the revision itself may have later v2 writes, leases and users.
+            case RestorePoint.AtRevision(long revision) ->
+                Stream.concat(
+                                snapshots.reversed().stream().filter(each -> each.revision() < revision),
+                                snapshots.stream().filter(each -> each.revision() == revision))
+                        .toList();
+        };
     }
 
     public List<Period> periods() {
-        List<Period> periods = new ArrayList<>();
-        for (int next = 0; next < snapshots.size(); next += periods.getLast().snapshots()) {
-            periods.add(period(Chain.from(snapshots.get(next), changes)));
+        return chains().stream().map(this::period).toList();
+    }
+
+    /// The longest chain of each period.
+    List<Chain> chains() {
+        List<Chain> chains = new ArrayList<>();
+        for (int next = 0;
+                next < snapshots.size();
+                next += period(chains.getLast()).snapshots()) {
+            chains.add(Chain.from(snapshots.get(next), changes));
         }
-        return periods;
+        return chains;
     }
 
     Period period(Chain chain) {
@@ -84,9 +114,10 @@ public record Inventory(Timeline timeline, Optional<Head> head, List<Full> snaps
                 .filter(each -> each.index() <= end)
                 .toList();
         Optional<Head> reached = head.filter(found -> found.index() <= end);
+        // An earlier snapshot may have been dated by a clock that was ahead.
         Instant to = Collections.max(List.of(
                 chain.last().time(),
-                within.getLast().time(),
+                within.getLast().index() == end ? within.getLast().time() : Instant.MIN,
                 reached.map(Head::time).orElse(Instant.MIN)));
         return new Period(
                 chain.snapshot().time(),

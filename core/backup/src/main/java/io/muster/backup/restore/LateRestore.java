@@ -71,7 +71,7 @@ public record LateRestore(TimelineSummary started, BackupOrigin.Source source) {
     public Inventory select(Catalog catalog, RestorePoint point) throws IOException {
         return catalog.find(source.lastWrite().timeline())
                 .filter(each -> point.option().equals(source.point())
-                        && !point.bases(each.snapshots()).isEmpty())
+                        && !each.bases(point).isEmpty())
                 .orElseThrow(() -> mismatch("; use the same options"));
     }
 

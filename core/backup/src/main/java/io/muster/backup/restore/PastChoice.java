@@ -44,7 +44,7 @@ record PastChoice(BackupLineage lineage, List<Inventory> begun, RestorePoint poi
     private boolean reaches(Inventory timeline) {
         return switch (point) {
             case RestorePoint.Newest _ -> false;
-            case RestorePoint.AtTime(Instant time) -> !timeline.end().isBefore(time);
+            case RestorePoint.AtTime(Instant time) -> !Moment.of(timeline, time).beyond();
             case RestorePoint.AtRevision(long revision) ->
                 timeline.periods().getLast().lastRevision() >= revision;
         };

@@ -21,11 +21,7 @@ public record PastState(Inventory inventory, Full base, String origin, LogReplay
 
     /// The same state, with the objects that its timeline has now.
     public PastState listedAgain() throws IOException {
-        Inventory now = Inventory.allOf(inventory.timeline()).stream()
-                .filter(each -> each.id().equals(inventory.id()))
-                .findFirst()
-                .orElseThrow(() -> new IOException("the timeline " + inventory.id() + " has forked meanwhile"));
-        return new PastState(now, base, origin, stores, reached);
+        return new PastState(inventory.listedAgain(), base, origin, stores, reached);
     }
 
     /// The period of the timeline that continues this state without a gap.

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,8 @@ public record Rebuild(
         T read(PastState state) throws IOException, InterruptedException;
     }
 
-    private record Base(Chain chain, V3Mark mark) {}
+    /// @param listed has the chain
+    private record Base(Inventory listed, Chain chain, V3Mark mark) {}
 
     private record Applied(Instant time, long index) {}
 
@@ -91,41 +93,61 @@ public record Rebuild(
         if (inventory.head().isPresent()) {
             inventory.timeline().requireKeyOf(inventory.head().get());
         } else if (point instanceof RestorePoint.Newest) {
-            throw new IOException("the object " + inventory.id()
-                    + "/head is missing or damaged, so the newest changes may be missing too"
+            throw new IOException(inventory.timeline().headProblem() + ", so the newest changes may be missing too"
                     + remedy(inventory.periods().getLast().to()));
         }
-        if (point instanceof RestorePoint.AtTime(Instant time) && inventory.repeats(time)) {
-            warnings.accept("the cluster's clock was set back, so " + time
-                    + " occurs more than once; this is its last occurrence. Check the result, or use --revision");
-        }
+        moment().flatMap(Moment::doubt).ifPresent(warnings);
         try (Scratch scratch = Scratch.in(room);
                 RocksDirectory v3 = new RocksDirectory(scratch.directory().resolve("v3"))) {
             Path file = scratch.directory().resolve("snapshot.db");
             Base base = download(file);
             Loaded loaded = load(file, base.mark, v3.current());
             Files.delete(file);
-            Applied end = apply(base.chain, loaded.state);
+            Applied end = apply(base.listed, base.chain, loaded.state);
             var reached =
                     new Reached(inventory.id(), end.time, loaded.state.revision(), loaded.state.v2Index(), end.index);
-            return reader.read(new PastState(inventory, base.chain.snapshot(), loaded.origin, loaded.state, reached));
+            return reader.read(new PastState(base.listed, base.chain.snapshot(), loaded.origin, loaded.state, reached));
+        }
+    }
+
+    private Optional<Moment> moment() {
+        return point instanceof RestorePoint.AtTime(Instant time)
+                ? Optional.of(Moment.of(inventory, time))
+                : Optional.empty();
+    }
+
+    // The inventory may lack the objects before the newest snapshot.
+    private Base download(Path file) throws IOException {
+        try {
+            return download(inventory, inventory.bases(point), file);
+        } catch (DamagedObject e) {
+            Inventory all = inventory.listedAgain();
+            List<Full> others = all.bases(point).stream()
+                    .filter(each -> !inventory.snapshots().contains(each))
+                    .toList();
+            if (others.isEmpty()) {
+                throw e;
+            }
+            warnings.accept(e.getMessage() + "; trying another snapshot");
+            return download(all, others, file);
         }
     }
 
     // An older snapshot with more changes gives the same state as a damaged one.
-    private Base download(Path file) throws IOException {
-        List<Full> bases = point.bases(inventory.snapshots());
+    private Base download(Inventory listed, List<Full> bases, Path file) throws IOException {
+        long needed = moment().map(Moment::index).orElse(0L);
         for (int i = 0; ; i++) {
-            Chain chain = Chain.from(bases.get(i), inventory.changes());
-            Inventory.Period period = inventory.period(chain);
+            Chain chain = Chain.from(bases.get(i), listed.changes());
+            Inventory.Period period = listed.period(chain);
+            long end = chain.last().index();
             boolean lacking = point instanceof RestorePoint.AtTime(Instant time)
-                    ? time.isAfter(period.to())
+                    ? end < needed || (end == needed && time.isAfter(period.to()))
                     : point instanceof RestorePoint.Newest && period.gap().isPresent();
             if (lacking) {
                 throw beyond(period, period.lastRevision());
             }
             try {
-                return new Base(chain, inventory.timeline().read(chain.snapshot(), file, progress));
+                return new Base(listed, chain, listed.timeline().read(chain.snapshot(), file, progress));
             } catch (DamagedObject e) {
                 if (i == bases.size() - 1) {
                     throw e;
@@ -145,14 +167,14 @@ public record Rebuild(
         }
     }
 
-    private Applied apply(Chain chain, LogReplay state) throws IOException, InterruptedException {
+    private Applied apply(Inventory listed, Chain chain, LogReplay state) throws IOException, InterruptedException {
         long lastRevision = point instanceof RestorePoint.AtRevision(long revision) ? revision : Long.MAX_VALUE;
         Instant lastTime = point instanceof RestorePoint.AtTime(Instant time) ? time : Instant.MAX;
         BackupObject done = chain.snapshot();
         if (state.revision() == lastRevision) {
             return new Applied(done.time(), done.index());
         }
-        long whole = chain.lastIndexAt(lastTime);
+        long whole = moment().map(Moment::index).orElse(Long.MAX_VALUE);
         long total = chain.changedBytes();
         long bytes = 0;
         try (Downloads downloads = new Downloads(inventory.timeline(), chain.changes())) {
@@ -189,9 +211,9 @@ public record Rebuild(
             throw new IOException(e.getMessage() + remedy(sound), e);
         }
         return switch (point) {
-            case RestorePoint.Newest _ -> new Applied(inventory.period(chain).to(), done.index());
+            case RestorePoint.Newest _ -> new Applied(listed.period(chain).to(), done.index());
             case RestorePoint.AtTime(Instant time) -> new Applied(time, done.index());
-            case RestorePoint.AtRevision _ -> throw beyond(inventory.period(chain), state.revision());
+            case RestorePoint.AtRevision _ -> throw beyond(listed.period(chain), state.revision());
         };
     }
 

@@ -1,9 +1,6 @@
 package io.muster.backup.restore;
 
-import io.muster.backup.format.BackupObject.Full;
 import java.time.Instant;
-import java.util.List;
-import java.util.stream.Stream;
 
 /// The state to restore. Its `toString` names it in messages.
 public sealed interface RestorePoint {
@@ -36,23 +33,6 @@ public sealed interface RestorePoint {
             case Newest _ -> "newest";
             case AtTime(Instant time) -> "--time=" + time;
             case AtRevision(long revision) -> "--revision=" + revision;
-        };
-    }
-
-    /// The snapshots that a restore can start from, best first.
-    default List<Full> bases(List<Full> oldestFirst) {
-        return switch (this) {
-            case Newest _ -> oldestFirst.reversed();
-            case AtTime(Instant time) ->
-                oldestFirst.reversed().stream()
-                        .filter(each -> !each.time().isAfter(time))
-                        .toList();
-            // A snapshot at the revision itself may have later v2 writes, leases and users.
-            case AtRevision(long revision) ->
-                Stream.concat(
-                                oldestFirst.reversed().stream().filter(each -> each.revision() < revision),
-                                oldestFirst.stream().filter(each -> each.revision() == revision))
-                        .toList();
         };
     }
 }

@@ -73,7 +73,10 @@ public final class BoundedTarget implements BackupTarget {
             return seen.isEmpty()
                     ? new TargetState.Unreadable(Reason.of(e))
                     : new TargetState.Read(
-                            new TargetState.Unusable("it cannot be read: " + Reason.of(e), seen), "", List.of());
+                            new TargetState.Unusable("it cannot be read: " + Reason.of(e), seen),
+                            "",
+                            List.of(),
+                            List.of());
         }
     }
 
@@ -133,7 +136,8 @@ public final class BoundedTarget implements BackupTarget {
     private TargetAccess access() throws IOException {
         TargetAccess opened = access;
         if (opened == null) {
-            opened = new TargetAccess(opener.open(), settings.key());
+            opened = new TargetAccess(
+                    new ProgressStore(opener.open(), () -> activeNanos.set(System.nanoTime())), settings.key());
             access = opened;
             if (closed) {
                 close();

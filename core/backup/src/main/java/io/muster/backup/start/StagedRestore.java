@@ -39,7 +39,8 @@ record StagedRestore(StagingDir staging, BackupTarget.Successor successor, BoltS
     private TargetState.Restorable restore(ObjectStore store, Optional<BackupKey> key, String timeline, Path directory)
             throws IOException, InterruptedException {
         RestorePoint newest = new RestorePoint.Newest();
-        Catalog catalog = Catalog.read(store, key, "");
+        Catalog catalog = Catalog.readFor(newest, store, key, "");
+        catalog.unreadable().forEach(StagedRestore::warn);
         BackupLineage lineage = catalog.lineage();
         Inventory inventory = catalog.select(newest);
         if (!inventory.id().toString().equals(timeline)) {

@@ -2,6 +2,7 @@ package io.muster.backup.start;
 
 import io.muster.backup.format.AppendOnly;
 import io.muster.backup.store.ObjectStore;
+import io.muster.backup.store.UnreadableObject;
 import io.muster.common.tls.Digests;
 import io.muster.member.backup.BackupKey;
 import io.muster.member.backup.Supersession;
@@ -21,10 +22,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The folder `superseded` of a target. Each record is a text object that is never replaced or deleted.
+/// The folder `superseded` of a target. Each record is a text object that is never changed or deleted.
 ///
 /// Its name is a hash of its text, or with a backup key, an HMAC. An object with another name counts as
 /// absent, so nobody without the key can stop a cluster. For one thread at a time.
@@ -80,11 +82,28 @@ public final class SupersessionRecords {
         }
     }
 
+    /// Writes the records again, so that a lifecycle rule does not archive them while a successor runs.
+    public void renew() throws IOException {
+        var _ = all();
+        for (String name : new TreeSet<>(
+                Stream.concat(verified.keySet().stream(), unsigned.stream()).toList())) {
+            var bytes = new ByteArrayOutputStream();
+            store.get(FOLDER + name, in -> bytes.write(in.readNBytes(MAX_BYTES)));
+            store.put(FOLDER + name, bytes::writeTo);
+        }
+    }
+
     private Optional<Supersession> read(String name) throws IOException {
         var bytes = new ByteArrayOutputStream();
         try {
             store.get(FOLDER + name, in -> bytes.write(in.readNBytes(MAX_BYTES)));
         } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (UnreadableObject e) {
+            if (!e.isArchived()) {
+                throw e;
+            }
+            // No successor has renewed the record for days. The heartbeat has it too.
             return Optional.empty();
         }
         if (!nameOf(bytes.toByteArray()).equals(name)) {

@@ -40,12 +40,22 @@ public final class TargetAccess {
     /// @throws IOException if the target is unreadable
     public TargetState.Read read() throws IOException {
         List<Supersession> superseded = supersessions.all();
-        BackupLineage lineage = lineages.read();
+        LineageReader.Listing listing = lineages.list(LineageReader.Depth.RECENT, "");
+        BackupLineage lineage = listing.lineage();
         String heartbeat = lineage.timelines().stream()
                 .map(each -> each.id() + " " + each.end() + " " + each.time())
                 .sorted()
                 .collect(Collectors.joining(","));
-        return new TargetState.Read(content(lineage), heartbeat, superseded);
+        List<TargetState.TimelineEnd> covered = lineage.chosen().stream()
+                .flatMap(chosen -> lineage.timelines().stream().filter(each -> lineage.contains(chosen, each)))
+                .map(each -> new TargetState.TimelineEnd(each.id().history(), each.end(), each.time()))
+                .toList();
+        TargetState.Content content = content(lineage);
+        if (content instanceof TargetState.Unusable(String reason, List<String> timelines)
+                && !listing.unreadable().isEmpty()) {
+            content = new TargetState.Unusable(listing.unreadable().getFirst() + "; " + reason, timelines);
+        }
+        return new TargetState.Read(content, heartbeat, superseded, covered);
     }
 
     /// The names of the timelines' folders.

@@ -39,11 +39,13 @@ final class LineageWatch {
     private final ObjectStore store;
     private final BackupHealth health;
     private final LineageReader reader;
+    private final LineageReads reads;
     private final OwnLog log;
     private final PrunedPoints pruned;
     private final PeerProofs peers;
     private final OwnAncestry ancestry;
     private Optional<Seat> examined = Optional.empty();
+    private Optional<Seat> readFor = Optional.empty();
     private Instant movedAt = Instant.EPOCH;
     private long ownStart;
     private boolean recorded;
@@ -62,6 +64,7 @@ final class LineageWatch {
         this.store = store;
         this.health = health;
         this.reader = new LineageReader(store, source.settings().key());
+        this.reads = new LineageReads(source, reader);
         this.log = new OwnLog(source);
         this.pruned = new PrunedPoints(source, log);
         this.peers = new PeerProofs(source, store, log, pruned);
@@ -80,7 +83,7 @@ final class LineageWatch {
             recorded = false;
             movedAt = source.clock().instant();
         }
-        if (moved || (!last && (suspicious || health.isFailing(Job.LINEAGE) || isDue()))) {
+        if (moved || (!last && (suspicious || reads.isPending() || health.isFailing(Job.LINEAGE) || isDue()))) {
             examine(found, seat, last);
         }
         if (seat.filter(Seat::proved).isPresent()) {
@@ -104,7 +107,7 @@ final class LineageWatch {
         failures++;
         remember(peers::askForEarlier);
         recorded = false;
-        if (!last && isDue()) {
+        if (!last && (reads.isPending() || isDue())) {
             examine(found, seatIn(found), false);
         }
     }
@@ -138,13 +141,13 @@ final class LineageWatch {
                 || log.relationTo(head.point()) != Relation.CONTAINED) {
             return false;
         }
-        BackupLineage lineage = reader.read();
+        BackupLineage lineage = reads.read();
         TimelineId own = found.timeline().id();
         Extents same = lineage.find(own)
                 .map(timeline -> timeline.ancestry().shares().plus(Extents.of(new LogPrefix(own, head.index()))))
                 .orElse(Extents.NONE);
         for (TimelineSummary each : lineage.timelines()) {
-            if (same.at(each.id()) >= point.index() && reader.has(each, point) && isUnforked(each.id())) {
+            if (same.at(each.id()) >= point.index() && reader.has(each, point) && isUnforked(each.id(), point)) {
                 return true;
             }
         }
@@ -152,9 +155,9 @@ final class LineageWatch {
     }
 
     // The reader may not have listed a delayed object of another log yet.
-    private boolean isUnforked(TimelineId id) throws IOException {
+    private boolean isUnforked(TimelineId id, LogPoint from) throws IOException {
         return new Timeline(store, id.withBranch(""), source.settings().key())
-                        .branches()
+                        .branchesAfter(from.index() - 1)
                         .size()
                 == 1;
     }
@@ -163,7 +166,7 @@ final class LineageWatch {
     TimelineId unmentioned(TimelineId wanted) throws IOException {
         int used = 0;
         try {
-            used = reader.read().lastNumber(wanted);
+            used = reads.read().lastNumber(wanted);
         } catch (IOException e) {
             // Another cluster's folder must not keep this one from its backup.
             health.failed(Job.LINEAGE, e);
@@ -204,31 +207,47 @@ final class LineageWatch {
         if (source.isInDoubt() || source.member().history() == 0) {
             return;
         }
+        if (!seat.equals(readFor)) {
+            readFor = seat;
+            reads.discardPending();
+        }
         try {
-            if (seat.filter(Seat::proved).isPresent()) {
-                record(seat.get(), found.orElseThrow().head());
-            } else if (source.leads() && !last) {
-                compareWithoutTimeline();
-            } else if (seat.isPresent() && !last) {
-                BackupLineage lineage = reader.read();
-                Optional<TimelineSummary> own = lineage.find(seat.get().timeline);
-                if (own.isPresent()) {
-                    // So that the proof is there when the next timeline begins.
-                    peers.askAbout(own.get().id(), List.of(own.get()));
-                    report(lineage, own.get(), false);
+            boolean proved = seat.filter(Seat::proved).isPresent();
+            if (proved || (!last && (source.leads() || seat.isPresent()))) {
+                Optional<BackupLineage> stored = last ? Optional.of(reads.read()) : reads.poll();
+                if (stored.isEmpty()) {
+                    return;
+                }
+                if (proved) {
+                    record(seat.orElseThrow(), found.orElseThrow().head(), stored.get());
+                } else if (source.leads()) {
+                    compareWithoutTimeline(stored.get());
+                } else if (seat.isPresent()) {
+                    compareUnproved(seat.get(), stored.get());
                 }
             }
             examined = seat;
             health.succeeded(Job.LINEAGE);
         } catch (IOException | RuntimeException e) {
+            if (e instanceof ChangedTimeline changed) {
+                reader.suspectFork(changed.folder());
+            }
             if (failures == 0) {
                 health.failed(Job.LINEAGE, e);
             }
         }
     }
 
-    private void record(Seat seat, Head head) throws IOException {
-        BackupLineage stored = reader.read();
+    private void compareUnproved(Seat seat, BackupLineage stored) throws IOException {
+        Optional<TimelineSummary> own = stored.find(seat.timeline);
+        if (own.isPresent()) {
+            // So that the proof is there when the next timeline begins.
+            peers.askAbout(own.get().id(), List.of(own.get()));
+            report(stored, own.get(), false);
+        }
+    }
+
+    private void record(Seat seat, Head head, BackupLineage stored) throws IOException {
         Optional<TimelineSummary> before = stored.find(seat.timeline);
         if (before.isEmpty()) {
             // Its folder has forked, and the cluster is about to leave it.
@@ -250,8 +269,7 @@ final class LineageWatch {
     }
 
     // The cluster cannot begin a timeline, for example because the target refuses writes.
-    private void compareWithoutTimeline() throws IOException, InterruptedException {
-        BackupLineage stored = reader.read();
+    private void compareWithoutTimeline(BackupLineage stored) throws IOException, InterruptedException {
         if (source.catchUp().isEmpty()) {
             return;
         }

@@ -33,7 +33,8 @@ record SharedLog(OwnLog log, long firstIndex, Map<Long, Long> pruned, long limit
 
     /// The index of the last entry that is known to be in both; 0 if there is none.
     long search(Timeline timeline) throws IOException {
-        Branch branch = branchOf(timeline);
+        // No earlier entry can be compared.
+        Branch branch = branchOf(timeline, pruned.keySet().stream().reduce(firstIndex, Math::min) - 1);
         List<Changes> changes = branch.changes();
         long shared = Stream.of(
                         Stream.of(branch.end(), branch.lastWrite().point()),
@@ -65,7 +66,12 @@ record SharedLog(OwnLog log, long firstIndex, Map<Long, Long> pruned, long limit
 
     /// The entry of a timeline after which a snapshot file was saved.
     static OptionalLong indexOf(SnapshotStamp stamp, Timeline timeline) throws IOException {
-        Optional<Changes> object = branchOf(timeline).changes().stream()
+        long before = timeline.snapshots().stream()
+                .takeWhile(each -> each.time().isBefore(stamp.time()))
+                .mapToLong(BackupObject::index)
+                .max()
+                .orElse(0);
+        Optional<Changes> object = branchOf(timeline, before - 1).changes().stream()
                 .filter(each -> !each.time().isBefore(stamp.time()))
                 .findFirst();
         List<Operation> entries = object.isPresent() ? entries(timeline, object.get()) : List.of();
@@ -79,7 +85,7 @@ record SharedLog(OwnLog log, long firstIndex, Map<Long, Long> pruned, long limit
 
     /// Whether a client has written v3 data up to an index, in changes that the head does not describe yet.
     static boolean hasV3WriteAfterHead(Timeline timeline, long index) throws IOException {
-        Branch branch = branchOf(timeline);
+        Branch branch = branchOf(timeline, timeline.soundHead().map(Head::index).orElse(-1L));
         long described = branch.head().map(Head::index).orElse(0L);
         for (Changes object : branch.changes()) {
             if (object.index() > described
@@ -119,12 +125,13 @@ record SharedLog(OwnLog log, long firstIndex, Map<Long, Long> pruned, long limit
                 : point.index() <= limit && log.relationTo(point) == Relation.CONTAINED;
     }
 
-    private static Branch branchOf(Timeline timeline) throws IOException {
+    // The branches of a fork have their names only in a listing of all objects.
+    private static Branch branchOf(Timeline timeline, long after) throws IOException {
         return new Timeline(timeline.store(), timeline.id().withBranch(""), timeline.key())
-                .branches().stream()
+                .branchesAfter(timeline.id().branch().isEmpty() ? after : -1).stream()
                         .filter(each -> each.id().equals(timeline.id()))
                         .findFirst()
-                        .orElseThrow(() -> new IOException("the timeline " + timeline.id() + " has just changed"));
+                        .orElseThrow(() -> new ChangedTimeline(timeline.id()));
     }
 
     // None if they cannot be read, because of damage or another key.

@@ -4,7 +4,10 @@ import io.muster.backup.format.Head;
 import io.muster.backup.format.Timeline;
 import io.muster.backup.format.TimelineId;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Schedules the [UpkeepRun]s of the member that uploads, one at a time. For the uploader's thread, except [#await]
@@ -15,6 +18,8 @@ final class Upkeep {
 
     private final BackupSource source;
     private final BackupHealth health;
+    // For the present timeline. It outlasts the turns of other members, or frequent elections would let nothing expire.
+    private final Map<TimelineId, ExpiryHorizon> horizons = new HashMap<>();
     private volatile @Nullable Started current;
     private volatile long dueNanos;
     private Optional<Boolean> announced = Optional.empty();
@@ -38,8 +43,11 @@ final class Upkeep {
                 return;
             }
         }
-        long unforked = last != null && last.timeline.equals(timeline.id()) ? last.run.unforkedThrough() : -1;
-        UpkeepRun run = new UpkeepRun(source, health, timeline, head, unforked);
+        horizons.keySet().retainAll(Set.of(timeline.id()));
+        ExpiryHorizon horizon = horizons.computeIfAbsent(
+                timeline.id(),
+                _ -> new ExpiryHorizon(timeline, source.settings().retention()));
+        UpkeepRun run = new UpkeepRun(source, health, timeline, head, horizon);
         announced = Optional.of(head.restorable());
         current = new Started(timeline.id(), run, source.host().start("backup-upkeep", () -> perform(run)));
     }

@@ -7,6 +7,8 @@ import io.muster.backup.format.Chain;
 import io.muster.backup.format.Head;
 import io.muster.backup.format.StateCheck;
 import io.muster.backup.format.Timeline;
+import io.muster.backup.lineage.LineageReader;
+import io.muster.backup.start.SupersessionRecords;
 import io.muster.backup.upload.BackupHealth.Job;
 import io.muster.common.os.Reason;
 import io.muster.member.replica.AppliedState;
@@ -24,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// uploads a snapshot if one is due. Changes are uploaded meanwhile.
 final class UpkeepRun {
     private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackup.class);
-    private static final Duration MAX_SNAPSHOT_AGE = Duration.ofDays(1);
+    static final Duration MAX_SNAPSHOT_AGE = Duration.ofDays(1);
     // Applying this much takes a restore a minute or two.
     private static final long MIN_CHANGED_BYTES = 256 << 20;
     private static final long REPORT_NANOS = Duration.ofSeconds(10).toNanos();
@@ -32,22 +34,20 @@ final class UpkeepRun {
     private final BackupSource source;
     private final BackupHealth health;
     private final Timeline timeline;
-    private final Instant began;
+    private final ExpiryHorizon horizon;
     private volatile Head head;
-    private volatile long unforkedThrough;
+
     private volatile boolean forked;
     private volatile @Nullable Boolean restorable;
     private volatile boolean cancelled;
     private long reportedNanos;
 
-    /// @param unforkedThrough see [#unforkedThrough]
-    UpkeepRun(BackupSource source, BackupHealth health, Timeline timeline, Head head, long unforkedThrough) {
-        this.unforkedThrough = unforkedThrough;
+    UpkeepRun(BackupSource source, BackupHealth health, Timeline timeline, Head head, ExpiryHorizon horizon) {
         this.source = source;
         this.health = health;
         this.timeline = timeline;
         this.head = head;
-        this.began = source.clock().instant();
+        this.horizon = horizon;
         this.reportedNanos = source.nanoTime();
     }
 
@@ -58,11 +58,6 @@ final class UpkeepRun {
 
     boolean hasFoundFork() {
         return forked;
-    }
-
-    /// Up to this index, the expired objects are known to be from one log.
-    long unforkedThrough() {
-        return unforkedThrough;
     }
 
     /// Takes a later head that the member's log contains.
@@ -85,7 +80,10 @@ final class UpkeepRun {
             List<Full> snapshots = timeline.snapshots();
             List<Changes> changes = timeline.changesAfter(
                     snapshots.isEmpty() ? 0 : snapshots.getLast().index() - 1);
-            if (isForked(snapshots, changes)) {
+            var expiry = new Expiry(timeline, horizon, source.clock().instant(), source.nanoTime());
+            Optional<Full> base = horizon.base(snapshots, expiry.now(), expiry.nanos());
+            if (horizon.hasFoundFork()
+                    || timeline.areForked(snapshots.reversed().stream().limit(1).toList(), changes)) {
                 // The uploader leaves the timeline, and nothing in it expires.
                 forked = true;
                 return true;
@@ -93,11 +91,15 @@ final class UpkeepRun {
             Optional<Chain> newest = completeChain(snapshots, changes, end);
             restorable = newest.isPresent();
             // First, because the target may be full.
-            cleanUp(newest.isPresent() ? snapshots : List.of());
-            deleteOldHeads(snapshots);
+            cleanUp(expiry, newest.isPresent() ? snapshots : List.of(), base);
+            deleteOldHeads(base);
             if (newest.map(this::isOutdated).orElse(true)) {
                 uploadSnapshot();
                 restorable = true;
+                new LineageReader(timeline.store(), timeline.key())
+                        .records()
+                        .renew(timeline.id(), source.clock().instant());
+                renewSupersessions();
             }
             health.succeeded(Job.SNAPSHOT);
             return true;
@@ -109,42 +111,24 @@ final class UpkeepRun {
         }
     }
 
-    private boolean isForked(List<Full> snapshots, List<Changes> newest) throws IOException {
-        if (timeline.areForked(snapshots.isEmpty() ? snapshots : List.of(snapshots.getLast()), newest)) {
-            return true;
+    // A write-once target refuses the new copies, and keeps the records.
+    private void renewSupersessions() {
+        try {
+            new SupersessionRecords(timeline.store(), timeline.key()).renew();
+        } catch (IOException refusal) {
+            LOG.debug("cannot renew the records of successions: {}", Reason.of(refusal));
         }
-        long expired = lastExpired(snapshots).map(Full::index).orElse(-1L);
-        if (expired > unforkedThrough) {
-            List<Full> old =
-                    snapshots.stream().filter(each -> each.index() <= expired).toList();
-            if (timeline.areForked(old, timeline.changesBetween(unforkedThrough, expired + 1))) {
-                return true;
-            }
-            unforkedThrough = expired;
-        }
-        return false;
-    }
-
-    private Optional<Full> lastExpired(List<Full> snapshots) {
-        return snapshots.reversed().stream()
-                .filter(each ->
-                        !source.settings().retention().isZero() && each.time().isBefore(cutoff()))
-                .findFirst();
-    }
-
-    private Instant cutoff() {
-        return began.minus(source.settings().retention());
     }
 
     // Nothing needs old heads, and they are small. So it is no fault if the target keeps them.
-    private void deleteOldHeads(List<Full> snapshots) {
+    private void deleteOldHeads(Optional<Full> expired) {
         try {
             timeline.heads().deleteOld();
         } catch (IOException refusal) {
             LOG.debug("cannot delete old heads: {}", Reason.of(refusal));
             // A retention lock releases the oldest objects first.
             try {
-                Optional<Full> expired = lastExpired(snapshots);
+
                 if (expired.isPresent()) {
                     timeline.heads()
                             .deleteBefore(expired.get().index(), expired.get().time());
@@ -177,9 +161,9 @@ final class UpkeepRun {
                         > Math.max(MIN_CHANGED_BYTES, chain.snapshot().size());
     }
 
-    private void cleanUp(List<Full> snapshots) {
+    private void cleanUp(Expiry expiry, List<Full> snapshots, Optional<Full> base) {
         try {
-            new Expiry(timeline, source.settings().retention(), began).run(snapshots);
+            expiry.run(snapshots, base);
             health.succeeded(Job.RETENTION);
         } catch (IOException e) {
             health.failed(Job.RETENTION, e);

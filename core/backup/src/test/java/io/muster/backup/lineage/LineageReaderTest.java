@@ -32,7 +32,7 @@ class LineageReaderTest {
             assertEquals(1, reader.read().timelines().size());
 
             putChanges(store, 10, 0xa, 0xd);
-            for (int i = 0; i < LineageReader.READS_PER_FULL_LISTING; i++) {
+            for (int i = 0; i < LineageReader.READS_PER_LOOK_BACK; i++) {
                 var _ = reader.read();
             }
 

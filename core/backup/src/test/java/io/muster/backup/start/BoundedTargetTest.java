@@ -6,9 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.backup.format.NamedLog;
+import io.muster.backup.format.Timeline;
+import io.muster.backup.format.TimelineId;
 import io.muster.backup.store.DiskReserve;
+import io.muster.backup.store.ForwardingStore;
+import io.muster.backup.store.MemoryStore;
 import io.muster.backup.store.ObjectStore;
+import io.muster.backup.store.UnreadableObject;
 import io.muster.common.etcd.BackupUrl;
+import io.muster.common.os.Reason;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.member.backup.BackupKey;
@@ -29,8 +36,10 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -81,6 +90,57 @@ class BoundedTargetTest {
                 assertInstanceOf(TargetState.Unusable.class, found).timelines());
         assertInstanceOf(
                 TargetState.Unreadable.class, target("plain", Optional.empty()).read());
+    }
+
+    @Test
+    void aWeekOnASlowTargetIsReadAlthoughThatTakesLongerThanTheLimit() throws Exception {
+        var store = new MemoryStore();
+        var log = new NamedLog(store, 1);
+        log.fillWeek(Instant.parse("2030-01-01T00:00:00Z"));
+        store.pageTime = Duration.ofMillis(300);
+        var settings = new BackupSettings(
+                new BackupUrl.Directory("/unused"),
+                Optional.empty(),
+                Duration.ofSeconds(10),
+                Duration.ZERO,
+                Duration.ofMinutes(10),
+                0);
+
+        try (var target = new BoundedTarget(() -> store, settings, Duration.ofSeconds(4))) {
+            assertEquals(log.timeline.id().toString(), state(target).timeline());
+        }
+    }
+
+    @Test
+    void aRenewedSuccessionIsNotArchivedAndAnArchivedOneBlocksNoRead() throws Exception {
+        var store = new MemoryStore();
+        var record = new Supersession(HISTORY, 2);
+        new SupersessionRecords(store, key()).add(record);
+        var running = new SupersessionRecords(store, key());
+        Set<String> names = store.names();
+
+        store.written.clear();
+        running.renew();
+        assertEquals(names, store.written);
+
+        store.archived.addAll(names);
+        assertEquals(List.of(), new TargetAccess(store, key()).read().superseded());
+    }
+
+    @Test
+    void aRefusedHeadStillShowsThatABackupIsEncrypted() throws Exception {
+        var url = new BackupUrl.Directory(root.resolve("encrypted").toString());
+        try (ObjectStore refusing = new ForwardingStore(ObjectStore.open(url, DiskReserve.NONE)) {
+            @Override
+            public void get(String name, Reader reader) throws IOException {
+                throw UnreadableObject.refused(name, "403");
+            }
+        }) {
+            var timeline = new Timeline(refusing, TimelineId.in(refusing).getFirst(), Optional.empty());
+
+            assertTrue(Reason.of(assertThrows(IOException.class, timeline::requireKey))
+                    .contains("--backup-key-file"));
+        }
     }
 
     @Test

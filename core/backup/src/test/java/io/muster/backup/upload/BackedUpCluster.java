@@ -113,12 +113,16 @@ final class BackedUpCluster implements AutoCloseable {
     }
 
     Catalog catalog() throws IOException {
-        return Catalog.read(ObjectStore.open(new BackupUrl.Directory(target.toString()), DiskReserve.NONE), key, "");
+        return Catalog.read(store(), key, "");
+    }
+
+    private ObjectStore store() throws IOException {
+        return ObjectStore.open(new BackupUrl.Directory(target.toString()), DiskReserve.NONE);
     }
 
     State restore(RestorePoint point) throws IOException, InterruptedException {
         List<State> result = new ArrayList<>();
-        new Rebuild(catalog().select(point), point, true, (_, _, _) -> {}, _ -> {})
+        new Rebuild(Catalog.readFor(point, store(), key, "").select(point), point, true, (_, _, _) -> {}, _ -> {})
                 .into(root.resolve("room"), (_, image, v3) -> {
                     MemoryBackend backend = new MemoryBackend();
                     if (v3 != null) {

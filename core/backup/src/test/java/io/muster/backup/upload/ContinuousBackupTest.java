@@ -9,7 +9,10 @@ import io.muster.backup.format.BackupObject.Full;
 import io.muster.backup.lineage.TimelineDrop;
 import io.muster.backup.restore.Inventory;
 import io.muster.backup.restore.RestorePoint;
+import io.muster.backup.store.DiskReserve;
+import io.muster.backup.store.ObjectStore;
 import io.muster.common.cluster.Feature;
+import io.muster.common.etcd.BackupUrl;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.KeyValue;
@@ -31,11 +34,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,6 +92,40 @@ class ContinuousBackupTest {
             cluster.write(3);
             cluster.awaitBackup();
             cluster.assertRestoresV2();
+        }
+    }
+
+    @Test
+    void aReadOfTheLineageThatHangsDelaysNoUpload() throws Exception {
+        var begun = new CompletableFuture<Boolean>();
+        var released = new CompletableFuture<Boolean>();
+        try (BackedUpCluster cluster = new BackedUpCluster(root, 1)) {
+            cluster.host = new BackupHost() {
+                @Override
+                public ObjectStore open(BackupUrl url, DiskReserve reserve) throws IOException {
+                    return SYSTEM.open(url, reserve);
+                }
+
+                @Override
+                public Worker start(String name, Runnable body) {
+                    return SYSTEM.start(name, () -> {
+                        if (name.equals("backup-lineage")) {
+                            begun.complete(true);
+                            var _ = released.join();
+                        }
+                        body.run();
+                    });
+                }
+            };
+            cluster.startBackup(1);
+            try {
+                Eventually.await("the read", begun::isDone);
+                cluster.write(3);
+                cluster.awaitBackup();
+                cluster.assertRestoresV2();
+            } finally {
+                released.complete(true);
+            }
         }
     }
 
@@ -181,26 +218,27 @@ class ContinuousBackupTest {
 
     @Test
     void retentionKeepsWhatItsPeriodNeeds() throws Exception {
-        try (BackedUpCluster cluster = single(Duration.ofDays(3))) {
-            List<Full> taken = new ArrayList<>(cluster.awaitBackup().snapshots());
-            for (int day : List.of(2, 4, 6, 400)) {
+        try (BackedUpCluster cluster = single(Duration.ofSeconds(2))) {
+            Full first = cluster.awaitBackup().snapshots().getFirst();
+            Eventually.await("the first snapshot to expire", () -> {
                 cluster.write(1);
-                stopAndReadIndex(cluster);
-                cluster.clockAhead = Duration.ofDays(day);
-                cluster.startBackup(1);
-                Eventually.await(
-                        "a snapshot",
-                        () -> !taken.contains(cluster.awaitBackup().snapshots().getLast()));
+                return !cluster.awaitBackup().snapshots().contains(first);
+            });
+            Eventually.await("the changes before the oldest snapshot to expire", () -> {
+                cluster.write(1);
                 Inventory kept = cluster.awaitBackup();
-                taken.add(kept.snapshots().getLast());
-                assertEquals(taken.subList(day < 6 ? 0 : day == 6 ? 1 : 3, taken.size()), kept.snapshots());
-                assertEquals(1, kept.periods().size());
-                assertTrue(day < 4
-                        || kept.changes().getFirst().index()
-                                > kept.snapshots().getFirst().index());
-            }
-            // The older snapshot still leads to the newest state.
-            Files.write(cluster.target.resolve(cluster.awaitBackup().timeline().name(taken.getLast())), new byte[9]);
+                return kept.snapshots().size() > 1
+                        && kept.changes().getFirst().index()
+                                > kept.snapshots().getFirst().index();
+            });
+            stopAndReadIndex(cluster);
+
+            Inventory kept = cluster.catalog().timelines().getLast();
+            assertTrue(kept.snapshots().getFirst().time().isBefore(cluster.now().minus(cluster.retention)));
+            assertEquals(1, kept.periods().size());
+            // An older snapshot still leads to the newest state.
+            Files.write(
+                    cluster.target.resolve(kept.timeline().name(kept.snapshots().getLast())), new byte[9]);
             cluster.assertRestoresV2();
         }
     }

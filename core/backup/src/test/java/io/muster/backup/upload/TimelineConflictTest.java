@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.backup.format.BackupObject.Full;
 import io.muster.backup.format.TimelineId;
 import io.muster.backup.lineage.Ancestry;
 import io.muster.backup.lineage.AncestryRecords;
 import io.muster.backup.lineage.LogPrefix;
 import io.muster.backup.lineage.TimelineDrop;
 import io.muster.backup.lineage.TimelineSummary;
-import io.muster.backup.restore.Inventory;
 import io.muster.backup.restore.RestorePoint;
 import io.muster.backup.store.ObjectStore;
 import io.muster.member.CommittedLog;
@@ -83,13 +83,12 @@ class TimelineConflictTest {
         cluster.awaitBackup();
         assertRefuses(new RestorePoint.AtTime(booted));
 
-        passRetention(2);
+        passRetention();
         assertEquals(first, cluster.catalog().select(NEWEST).id());
 
         drop(first);
         awaitConflict(false);
         assertEquals(first.next(), cluster.catalog().select(NEWEST).id());
-        passRetention(4);
         Eventually.await("the expiry", () -> cluster.catalog().timelines().size() == 1);
     }
 
@@ -210,16 +209,19 @@ class TimelineConflictTest {
         });
     }
 
-    // Expired objects are deleted before the next snapshot is taken.
-    private void passRetention(int day) {
+    // Returns once the cluster's own history has begun to expire.
+    private void passRetention() throws IOException {
         cluster.stopBackup(1);
-        cluster.clockAhead = Duration.ofDays(day);
-        Instant now = cluster.now();
+        Full oldest =
+                cluster.catalog().find(first.next()).orElseThrow().snapshots().getFirst();
+        cluster.retention = Duration.ofSeconds(1);
+        cluster.clockAhead = Duration.ofDays(2);
         cluster.startBackup(1);
-        Eventually.await("a snapshot", () -> {
-            Inventory own = cluster.catalog().find(first.next()).orElseThrow();
-            return own.snapshots().getLast().time().isAfter(now);
-        });
+        Eventually.await("the expiry of a snapshot", () -> !cluster.catalog()
+                .find(first.next())
+                .orElseThrow()
+                .snapshots()
+                .contains(oldest));
     }
 
     private void awaitConflict(boolean expected) {

@@ -1,7 +1,6 @@
 package io.muster.backup.upload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.backup.format.BackupObject.Full;
@@ -51,7 +50,7 @@ class WriteOnceTargetTest {
         try (BackedUpCluster cluster = start(1, VERSION)) {
             Full first = cluster.awaitBackup().snapshots().getFirst();
             cluster.write(1);
-            cluster.retention = Duration.ofDays(3);
+            cluster.retention = Duration.ofMinutes(2);
             List<String> oldHeads = objects(cluster, "/heads/");
             Full second = awaitSnapshotOnDay(cluster, 2).snapshots().getLast();
             assertTrue(objects(cluster, "/heads/").containsAll(oldHeads));
@@ -64,10 +63,12 @@ class WriteOnceTargetTest {
                                     .count()
                             > 9);
 
-            Inventory kept = awaitSnapshotOnDay(cluster, 6);
+            var _ = awaitSnapshotOnDay(cluster, 6);
 
-            assertFalse(kept.snapshots().contains(first));
-            assertTrue(objects(cluster, "/heads/").stream().noneMatch(oldHeads::contains));
+            Eventually.await(
+                    "the expiry", () -> !cluster.awaitBackup().snapshots().contains(first));
+            Eventually.await(
+                    "no old heads", () -> objects(cluster, "/heads/").stream().noneMatch(oldHeads::contains));
             Eventually.await("no findings", () -> cluster.findings(1).isEmpty());
             cluster.assertRestoresV2();
         }

@@ -59,7 +59,11 @@ public final class ReplicatedV3 implements V3Log {
 
     @Override
     public CompletableFuture<Result<Message>> propose(V3Command command) {
-        return command.getLease().hasKeepAlive() ? relay.renew(command) : proposeHere(command);
+        // The relay may acknowledge a keepalive without the log.
+        return command.getLease().hasKeepAlive()
+                ? setup.keyspace().pastGate(() -> relay.renew(command), failure -> V3Failures.of(failure)
+                        .result())
+                : proposeHere(command);
     }
 
     @Override

@@ -13,7 +13,12 @@ public sealed interface TargetState {
     ///
     /// @param heartbeat changes whenever a member writes a head
     /// @param superseded with a backup key, only the records that were written with it
-    record Read(Content content, String heartbeat, List<Supersession> superseded) implements TargetState {}
+    /// @param covered the timelines whose client writes the default has, including the default
+    record Read(Content content, String heartbeat, List<Supersession> superseded, List<TimelineEnd> covered)
+            implements TargetState {}
+
+    /// How far the members of a history have uploaded.
+    record TimelineEnd(long history, long index, Instant time) {}
 
     /// The client writes that no operator has chosen to drop.
     sealed interface Content {

@@ -10,6 +10,7 @@ import io.muster.consensus.RaftStatus;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
+import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Keyspace;
@@ -28,10 +29,13 @@ import io.muster.member.queue.WriteBatch;
 import io.muster.member.queue.WriteQueue;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One member's replica of the keyspace. It forwards clients' requests to the leader, and completes them
@@ -40,6 +44,8 @@ public final class ReplicatedKeyspace implements Keyspace {
     private static final long OVERSIZED_BATCH_BYTES = HeapShare.UNAPPLIED_ENTRIES.bytes();
 
     private static final int MEMORY_TRIES = 20;
+    private static final Failure SUPERSEDED =
+            new Failure(ErrorCode.RAFT_INTERNAL, "etcdserver: a restored cluster has succeeded this cluster", 0);
 
     private final long self;
     private final Scheduler scheduler;
@@ -57,6 +63,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     private @Nullable MemoryQuorum memory;
 
     private volatile @Nullable Failure fence;
+    private volatile RequestGate gate = RequestGate.OPEN;
     // Odd while a large snapshot is replacing the keyspace.
     private final AtomicInteger departures = new AtomicInteger();
 
@@ -97,6 +104,11 @@ public final class ReplicatedKeyspace implements Keyspace {
         fence = failure;
     }
 
+    /// Makes all further writes and linearizable reads pass this gate.
+    public void guardWith(RequestGate requestGate) {
+        gate = requestGate;
+    }
+
     /// A command about keys has an outcome about keys, so the cast is safe.
     @Override
     @SuppressWarnings("unchecked")
@@ -116,7 +128,21 @@ public final class ReplicatedKeyspace implements Keyspace {
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }
-        return writes.submit(command);
+        return write(command);
+    }
+
+    /// Runs a request once the [RequestGate] lets it pass.
+    public <T> CompletableFuture<T> pastGate(Supplier<CompletableFuture<T>> request, Function<Failure, T> refusal) {
+        Optional<CompletableFuture<Boolean>> held = gate.hold();
+        return held.isEmpty()
+                ? request.get()
+                : held.get()
+                        .thenCompose(passes ->
+                                passes ? request.get() : CompletableFuture.completedFuture(refusal.apply(SUPERSEDED)));
+    }
+
+    private CompletableFuture<CommandOutcome> write(Command command) {
+        return pastGate(() -> writes.submit(command), failure -> failure);
     }
 
     /// Proposes a v3 command at cluster version 3. One that adds no data is also accepted while memory or disk space is
@@ -136,7 +162,7 @@ public final class ReplicatedKeyspace implements Keyspace {
                 return pause.thenCompose(_ -> propose(command, true, retries - 1));
             }
         }
-        return refusal == null ? writes.submit(command) : CompletableFuture.completedFuture(refusal);
+        return refusal == null ? write(command) : CompletableFuture.completedFuture(refusal);
     }
 
     @Override
@@ -154,7 +180,7 @@ public final class ReplicatedKeyspace implements Keyspace {
                                 .thenCompose(outcome -> outcome instanceof Failure failure
                                         ? CompletableFuture.completedFuture(failure)
                                         : reads.submit(read))
-                        : reads.submit(read);
+                        : pastGate(() -> reads.submit(read), failure -> failure);
         };
     }
 

@@ -8,6 +8,7 @@ import io.muster.keyspace.server.succession.HeartbeatRenewal.Outcome;
 import io.muster.keyspace.server.succession.LocalMember.Role;
 import io.muster.member.Member;
 import io.muster.member.backup.Supersession;
+import io.muster.member.replica.RequestGate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashSet;
@@ -42,13 +43,18 @@ public final class HeartbeatJob implements AutoCloseable {
     private final EventLoop loop;
     private final JobStatus status;
     private final HeartbeatRenewal renewal;
+    private final WakeGate gate;
+    private final WaitingMachines waiting;
     private final CompletableFuture<Long> ended = new CompletableFuture<>();
 
     // Only the loop uses these.
     private final Set<Long> superseded = new LinkedHashSet<>();
     private Role role = Role.DETACHED;
     private boolean reading;
+    private boolean listing;
+    private boolean confirming;
     private long due;
+    private long targetDue;
     private int failures;
     private int targetFailures;
 
@@ -58,27 +64,37 @@ public final class HeartbeatJob implements AutoCloseable {
         this.watch = new HeartbeatTiming(setup.restoreAfter()).watch();
         this.scheduler = scheduler;
         this.status = member.conditions().add(BackgroundJob.HEARTBEAT);
+        this.gate = new WakeGate(scheduler::nanoTime, setup.clock(), setup.restoreAfter());
         this.loop = scheduler.newLoop("heartbeat", fault -> {
             LOG.error("the job that renews the cluster's heartbeat has failed", fault);
             status.died(fault);
+            gate.abandon();
         });
         this.renewal = new HeartbeatRenewal(member, setup, scheduler, loop, superseded);
+        this.waiting = new WaitingMachines(member.conditions().add(BackgroundJob.HEARTBEAT), setup.restoreAfter());
         this.due = scheduler.nanoTime();
+        this.targetDue = due;
     }
 
     /// Call before the member reports its vitals, which say whether it has this job.
     public static HeartbeatJob of(Member member, Setup setup) {
         HeartbeatRegister signed =
                 setup.register().withCredential(() -> member.cluster().tokenCredential());
-        return new HeartbeatJob(
+        var job = new HeartbeatJob(
                 new RaftMember(member),
                 member.scheduler(),
                 new Setup(signed, setup.target(), setup.restoreAfter(), setup.clock()));
+        member.guardWith(job.gate());
+        return job;
+    }
+
+    RequestGate gate() {
+        return gate;
     }
 
     public void start() {
         loop.repeat(this::tick, TICK);
-        loop.execute(this::readTarget);
+
         loop.start();
     }
 
@@ -95,11 +111,22 @@ public final class HeartbeatJob implements AutoCloseable {
     @Override
     public void close() {
         loop.stop();
+        gate.abandon();
     }
 
     private void tick() {
         // The member may have learned its history after the record.
-        if (learn(List.of()) || reading) {
+        if (learn(List.of())) {
+            return;
+        }
+        gate.tick();
+        if (gate.isClosed() && !confirming) {
+            confirmAfterGap();
+        }
+        if (!listing && (gate.isClosed() || scheduler.nanoTime() - targetDue >= 0)) {
+            readTarget();
+        }
+        if (reading) {
             return;
         }
         Role now = member.role();
@@ -110,6 +137,21 @@ public final class HeartbeatJob implements AutoCloseable {
             readRegister();
         }
         role = now;
+    }
+
+    // Apart from the usual read, which may be from before the gap, and whose renewal waits at the gate.
+    private void confirmAfterGap() {
+        confirming = true;
+        int waking = gate.waking();
+        var _ = setup.register()
+                .read()
+                .whenComplete((found, _) -> loop.execute(() -> {
+                    confirming = false;
+                    if (!(found instanceof HeartbeatReading.Present present
+                            && learn(present.heartbeat().superseded()))) {
+                        gate.responded(WakeGate.Place.REGISTER, waking, found instanceof HeartbeatReading.Present);
+                    }
+                }));
     }
 
     private void readRegister() {
@@ -129,6 +171,11 @@ public final class HeartbeatJob implements AutoCloseable {
     }
 
     private CompletableFuture<Outcome> judge(HeartbeatReading found) {
+        waiting.saw(
+                found instanceof HeartbeatReading.Present own && own.heartbeat().history() == member.history()
+                        ? own.heartbeat().waiting()
+                        : List.of(),
+                scheduler.nanoTime());
         return found instanceof HeartbeatReading.Present present
                         && learn(present.heartbeat().superseded())
                 ? CompletableFuture.completedFuture(Outcome.SETTLED)
@@ -144,6 +191,8 @@ public final class HeartbeatJob implements AutoCloseable {
     }
 
     private void readTarget() {
+        listing = true;
+        int waking = gate.waking();
         var _ = setup.target()
                 .get()
                 .whenComplete((records, fault) -> loop.execute(() -> {
@@ -159,7 +208,9 @@ public final class HeartbeatJob implements AutoCloseable {
                     if (fault != null
                             || !learn(
                                     records.stream().map(Supersession::history).toList())) {
-                        loop.schedule(this::readTarget, watch.toNanos());
+                        listing = false;
+                        targetDue = scheduler.nanoTime() + watch.toNanos();
+                        gate.responded(WakeGate.Place.TARGET, waking, fault == null);
                     }
                 }));
     }
@@ -169,6 +220,7 @@ public final class HeartbeatJob implements AutoCloseable {
         superseded.addAll(histories);
         long own = member.history();
         if (own != 0 && superseded.contains(own)) {
+            gate.supersede();
             ended.complete(own);
         }
         return ended.isDone();

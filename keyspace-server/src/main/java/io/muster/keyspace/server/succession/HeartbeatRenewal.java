@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// - **A heartbeat allows a restore only once every member was seen to stay out,** until one would not.
 final class HeartbeatRenewal {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatJob.class);
-    private static final int FOLLOWER_RENEWALS = 2;
+    static final int FOLLOWER_RENEWALS = 2;
     // By then, a follower of the other cluster would have stepped in.
     private static final int RIVAL_RENEWALS = 4;
     private static final String NO_RESTORE = "new machines would not restore this cluster: ";

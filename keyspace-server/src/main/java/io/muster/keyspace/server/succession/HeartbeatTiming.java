@@ -19,6 +19,11 @@ public record HeartbeatTiming(Duration restoreAfter) {
         return Collections.min(List.of(renewal(), WATCH_MAX));
     }
 
+    /// The longest time between two heartbeats of a running cluster, if a follower must step in for its leader.
+    public Duration longestGap() {
+        return renewal().multipliedBy(HeartbeatRenewal.FOLLOWER_RENEWALS).plus(watch().multipliedBy(2));
+    }
+
     /// After this time, a running member that reaches either place has noticed a succession.
     public Duration notice() {
         return watch().multipliedBy(3);

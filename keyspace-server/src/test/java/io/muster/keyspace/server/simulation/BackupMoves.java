@@ -79,6 +79,12 @@ final class BackupMoves {
         return moves;
     }
 
+    static List<Move> wrongClocks(RandomGenerator random) {
+        return List.of(
+                Move.of(0, Kind.TARGET, 1_000 + random.nextInt(500), ClockTrial.RETENTION_MILLIS, 0),
+                Move.of(3_000, Kind.TRY_CLOCKS, 1 + random.nextInt(3)));
+    }
+
     static List<Move> disasters(RandomGenerator random, int members, int millis) {
         List<Move> moves = new ArrayList<>();
         moves.add(Move.of(2_000L + random.nextInt(millis / 4), Kind.IMAGE_ALL, 0));

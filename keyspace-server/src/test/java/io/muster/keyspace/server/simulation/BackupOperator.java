@@ -33,11 +33,17 @@ record BackupOperator(World world, SimulatedBackups backups) {
     /// @param timeline empty for none
     /// @throws IOException if the restore is refused
     Restored rebuild(String timeline, RestorePoint point) throws IOException {
-        Inventory inventory = catalog(timeline).select(point);
+        return rebuild(timeline, point, _ -> {});
+    }
+
+    Restored rebuild(String timeline, RestorePoint point, Consumer<String> warnings) throws IOException {
+        Inventory inventory = Catalog.readFor(
+                        point, backups.target().direct(), backups.settings().key(), timeline)
+                .select(point, warnings);
         List<SavedState> states = new ArrayList<>();
         Path room = Files.createTempDirectory("muster-simulation");
         try {
-            Rebuild.Reached reached = new Rebuild(inventory, point, true, (_, _, _) -> {}, _ -> {})
+            Rebuild.Reached reached = new Rebuild(inventory, point, true, (_, _, _) -> {}, warnings)
                     .into(room, (_, image, v3) -> states.add(SavedState.copyOf(image, v3)));
             WriteNode last = backups.tree()
                     .of(states.getFirst())
@@ -108,10 +114,13 @@ record BackupOperator(World world, SimulatedBackups backups) {
     }
 
     void drop(List<String> timelines) throws IOException {
-        var _ = new TimelineDrop(backups.target().direct(), backups.settings().key()).perform(timelines, world.now());
+        BackupLineage lineage =
+                new TimelineDrop(backups.target().direct(), backups.settings().key()).perform(timelines, world.now());
         world.tell("the operator has dropped " + timelines);
         world.coverage().count(Item.DROPPED_TIMELINE);
-        timelines.forEach(backups.ledger()::drop);
+        lineage.timelines().stream()
+                .filter(each -> timelines.contains(each.id().toString()))
+                .forEach(each -> backups.ledger().drop(each.id().toString(), each.end()));
     }
 
     private TimelineId timeline(int number) throws IOException {

@@ -78,6 +78,7 @@ final class Coverage {
         EMPTY_START("empty starts"),
         OLD_IMAGES("starts from old images"),
         DROPPED_TIMELINE("timelines dropped"),
+        PAST_STATE("past states restored beside wrong clocks"),
         EXPIRED_TIMELINE("timelines expired"),
         EXPIRED_OBJECT("objects expired");
 

@@ -123,6 +123,7 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         RESTORE_BACKUP("a new site is restored from the backup (timeline number: %d, ms before its end: %d)"),
         START_EMPTY("a new site starts empty (by choice: %d)"),
         DROP_TIMELINE("the operator drops timeline number %d"),
+        TRY_CLOCKS("in the end, all members boot %d times with a wrong clock, and past moments are restored"),
         LAG("each task for v3 takes up to %d ms"),
         LATENCY("each message takes up to %d ms"),
         FORCE("each force takes up to %d ms");

@@ -29,8 +29,21 @@ final class PlantedBackupBugs {
                 bug(
                         "blind-expiry",
                         "A timeline expires although the cluster lacks its writes.",
-                        Mutation.callBecomes("backup.upload.Expiry", "deleteOthers", "lackedBy", code -> code.pop2()
+                        Mutation.callBecomes("backup.upload.Expiry", "covered", "lackedBy", code -> code.pop2()
                                 .invokestatic(CD_List, "of", MethodTypeDesc.of(CD_List), true))),
+                bug(
+                        "early-date",
+                        "Expiry goes past objects that are within the retention.",
+                        Mutation.returns("backup.upload.ExpiryHorizon", "isRetained", 0)),
+                bug(
+                        "hasty-expiry",
+                        "Expiry trusts the clock at once.",
+                        Mutation.returns("backup.upload.ExpiryHorizon", "delay", 0)),
+                bug(
+                        "later-state",
+                        "A restore to a time applies the whole object that crosses it.",
+                        Mutation.callBecomes("backup.format.LogPart", "countAt", "isAfter", code -> code.pop2()
+                                .iconst_0())),
                 bug(
                         "silent-conflict",
                         "A member does not report the writes that its cluster lacks.",

@@ -21,6 +21,10 @@ final class PlantedRestoreBugs {
                         "New machines restore the backup although an old member accepts connections.",
                         Mutation.returnsEmpty(START + "restore.RestoreSteps", "response")),
                 bug(
+                        "sleepwalker",
+                        "A member that was suspended serves before it has looked for a successor.",
+                        Mutation.returnsEmpty("keyspace.server.succession.WakeGate", "hold")),
+                bug(
                         "hasty-claim",
                         "New machines restore the backup without waiting for a heartbeat.",
                         Mutation.callBecomes(START + "restore.RestoreSteps", "watch", "isPositive", code -> code.pop()

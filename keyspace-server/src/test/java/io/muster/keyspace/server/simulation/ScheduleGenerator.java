@@ -126,7 +126,9 @@ final class ScheduleGenerator {
     static Schedule withBackups(long seed, int members) {
         ScheduleGenerator generator =
                 new ScheduleGenerator(seed, members == 0 ? SIZES[Math.floorMod(seed, SIZES.length)] : members);
-        if (seed % 3 == 0) {
+        if (seed % 27 == 2) {
+            generator.moves.addAll(BackupMoves.wrongClocks(generator.random));
+        } else if (seed % 3 == 0) {
             generator.fill();
             generator.moves.addAll(BackupMoves.outages(generator.random, generator.members, MILLIS_MAX));
         } else if (seed % 9 == 1 && generator.members >= 3) {

@@ -205,6 +205,7 @@ final class Simulation {
             }
             case TRY_SLOW_WAL, TRY_STALLED_V3, TRY_SLOW_ELECTION -> diskTrial = move;
             case TRY_RELEASE -> releaseTrial = move;
+            case TRY_CLOCKS -> sites.planWrongClocks(move.number(0));
             case STOP_RELEASED, LEAVE, REBOOT, SIGTERM -> {
                 new StopChecks(world, operator, machines).perform(move, lastNetworkFaultNanos);
                 delayMillis += TimeUnit.NANOSECONDS.toMillis(world.timeline().nanos() - before);

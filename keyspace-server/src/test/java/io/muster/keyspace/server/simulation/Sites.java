@@ -16,6 +16,7 @@ final class Sites {
     private final Map<Integer, World> images = new HashMap<>();
     private Site current;
     private int sites;
+    private int wrongBoots;
 
     record Site(World world, Operator operator) {}
 
@@ -112,6 +113,11 @@ final class Sites {
                 .forEach(SimulatedMember::switchOff);
     }
 
+    /// Makes [#recover] end with a [ClockTrial].
+    void planWrongClocks(int boots) {
+        wrongBoots = boots;
+    }
+
     void checkBackup() {
         checks().forEach(BackupChecks::checkDefault);
     }
@@ -135,6 +141,8 @@ final class Sites {
         }
         SimulatedHistory kept = new Recovery(world, current.operator()).run();
         checks().forEach(checks -> checks.checkCluster(kept));
+        world.backups().filter(_ -> wrongBoots > 0).ifPresent(backups -> new ClockTrial(world, backups, kept)
+                .run(wrongBoots));
         return true;
     }
 }

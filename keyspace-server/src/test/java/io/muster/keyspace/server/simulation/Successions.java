@@ -2,13 +2,17 @@ package io.muster.keyspace.server.simulation;
 
 import io.muster.common.heartbeat.ClusterHeartbeat;
 import io.muster.common.heartbeat.SignedHeartbeat;
+import io.muster.host.loop.EventLoop;
+import io.muster.host.loop.SimulatedProcess;
 import io.muster.keyspace.server.simulation.Coverage.Item;
 import io.muster.keyspace.server.start.step.AgreementReply;
 import io.muster.keyspace.server.start.step.StartStep;
 import io.muster.keyspace.server.succession.HeartbeatReading;
 import io.muster.keyspace.server.succession.HeartbeatTiming;
+import io.muster.member.Member;
 import io.muster.member.backup.BackupTarget;
 import io.muster.member.backup.TargetState;
+import io.muster.member.cluster.PeerProbe;
 import io.muster.member.token.TokenKey;
 import io.muster.storage.History;
 import java.time.Duration;
@@ -37,6 +41,8 @@ final class Successions {
     private final Set<Long> successors = new HashSet<>();
     // By superseded member: since when it has been able to notice that.
     private final Map<SimulatedMember, Long> warned = new HashMap<>();
+    private final Map<SimulatedMember, Long> pausedSince = new HashMap<>();
+    private final Set<SimulatedProcess> asked = new HashSet<>();
     private Optional<ClusterHeartbeat> heartbeat = Optional.empty();
     private String text = "";
     private long renewedNanos;
@@ -59,6 +65,7 @@ final class Successions {
         private Set<Long> inRegister = Set.of();
         private Set<Long> inTarget = Set.of();
         private long waiting;
+        private long respondedNanos = Long.MIN_VALUE / 2;
 
         Observer(SimulatedMachine machine) {
             this.machine = machine;
@@ -80,6 +87,8 @@ final class Successions {
             String claims = machine + " claims the succession";
             if (!register.hasLasted() || !target.hasLasted()) {
                 world.found(claims + " without having seen both heartbeats stale for " + period);
+            } else if (world.timeline().nanos() - respondedNanos < period.toNanos()) {
+                world.found(claims + " less than " + period + " after an old member has accepted its connection");
             } else if (!staged) {
                 world.found(claims + " before it has restored the backup");
             } else if (2 * (waiting + 1) <= machines.size()) {
@@ -134,6 +143,10 @@ final class Successions {
     }
 
     void asked(SimulatedMachine machine, Collection<AgreementReply> replies) {
+        if (replies.stream()
+                .anyMatch(reply -> reply instanceof AgreementReply.NotWaiting(PeerProbe probe) && probe.mayRun())) {
+            observerOf(machine).respondedNanos = world.timeline().nanos();
+        }
         observerOf(machine).waiting = replies.stream()
                 .filter(AgreementReply.Waiting.class::isInstance)
                 .count();
@@ -223,6 +236,7 @@ final class Successions {
                 superseded.add(member.history());
             }
         }
+        world.members().forEach(this::askWhenItWakes);
         warned.keySet().removeIf(member -> !canNotice(member));
         long now = world.timeline().nanos();
         for (SimulatedMember member : world.members()) {
@@ -236,6 +250,30 @@ final class Successions {
                 .filter(leader -> !world.backups().orElseThrow().target().isReachableFrom(leader.machine()))
                 .isPresent();
         countSplit();
+    }
+
+    // A client's request waits in the socket of a suspended machine.
+    private void askWhenItWakes(SimulatedMember member) {
+        long now = world.timeline().nanos();
+        if (!member.isRunning() || !member.process().isPaused()) {
+            pausedSince.remove(member);
+            return;
+        }
+        long since = pausedSince.computeIfAbsent(member, _ -> now);
+        if (now - since > period.toNanos() && recorded.contains(historyId(member)) && asked.add(member.process())) {
+            Member program = member.member();
+            EventLoop socket = member.process().newLoop("client", fault -> world.found(fault.toString()));
+            socket.start();
+            socket.execute(() -> {
+                boolean reaches = world.backups().orElseThrow().target().isReachableFrom(member.machine());
+                var _ = program.keyspace().barrier().thenAccept(failure -> {
+                    if (failure.isEmpty() && reaches && canNotice(member)) {
+                        world.found("member " + member.id()
+                                + " serves after its suspension, although its history is superseded");
+                    }
+                });
+            });
+        }
     }
 
     // The accepted risk: an old cluster that reaches neither place serves beside its successor.

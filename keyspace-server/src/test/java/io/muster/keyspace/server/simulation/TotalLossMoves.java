@@ -39,8 +39,25 @@ final class TotalLossMoves {
 
     private void disaster(long at) {
         int old = machines;
-        int kind = random.nextInt(8);
+        int kind = random.nextInt(10);
         switch (kind) {
+            case 8 -> {
+                // All members hang for longer than the new machines wait, and are then rebooted.
+                long reboot = at + RESTORE_AFTER_MILLIS + random.nextInt(RESTORE_AFTER_MILLIS);
+                for (int machine = 1; machine <= old; machine++) {
+                    add(at, Kind.PAUSE, machine, 3 * RESTORE_AFTER_MILLIS);
+                    add(reboot, Kind.POWER, machine);
+                    add(reboot + random.nextInt(RESTORE_AFTER_MILLIS), Kind.START, machine);
+                }
+            }
+            case 9 -> {
+                // Suspended machines accept no connection, and wake beside their successor.
+                add(at, Kind.STRAND, 0);
+                for (int machine = 1; machine <= old; machine++) {
+                    add(at, Kind.PAUSE, machine, 3 * RESTORE_AFTER_MILLIS);
+                }
+                add(at + 4 * RESTORE_AFTER_MILLIS, Kind.HEAL);
+            }
             case 0, 1, 2 -> add(at, Kind.LOSE_MEMBERS, 0);
             case 3, 4 -> {
                 // Old machines boot before, during or after the restore, alone or together.

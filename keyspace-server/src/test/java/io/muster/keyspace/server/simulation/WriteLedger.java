@@ -26,6 +26,8 @@ final class WriteLedger {
     private final Map<World, BitSet> choices = new HashMap<>();
     private final Set<String> folders = new HashSet<>();
     private final Set<String> droppedFolders = new HashSet<>();
+    // By folder: the end of its timeline when the operator dropped it.
+    private final Map<String, Long> droppedThrough = new HashMap<>();
     private final BitSet everHeld = new BitSet();
     private final BitSet announced = new BitSet();
     private final BitSet dropped = new BitSet();
@@ -94,6 +96,10 @@ final class WriteLedger {
             if (objects.put(name, content) != null) {
                 mustHoldAll("replacing " + name);
             }
+            // A head announces entries before the first snapshot brings them.
+            if (content.last() <= droppedThrough.getOrDefault(folderOf(name), 0L)) {
+                giveUp((BitSet) content.writes().clone());
+            }
         }
     }
 
@@ -142,11 +148,15 @@ final class WriteLedger {
     }
 
     /// The operator gives up the writes that only this timeline and dropped ones have.
-    void drop(String timeline) {
+    void drop(String timeline, long end) {
         // The branches of a forked folder are not told apart.
         String folder = timeline.replaceFirst("\\..*", "") + "/";
         droppedFolders.add(folder);
-        BitSet writes = held(folder);
+        droppedThrough.put(folder, end);
+        giveUp(held(folder));
+    }
+
+    private void giveUp(BitSet writes) {
         objects.forEach((name, content) -> {
             if (!droppedFolders.contains(folderOf(name))) {
                 writes.andNot(content.writes());

@@ -152,7 +152,22 @@ class BackupGateTest {
         unseen.backup = seen.backup;
 
         var _ = held(seen);
-        assertInstanceOf(StartStep.Bootstrap.class, unseen.runARound());
+        assertTrue(assertInstanceOf(StartStep.Wait.class, unseen.runARound())
+                .reason()
+                .contains("retrying for 30 s"));
+        assertInstanceOf(StartStep.Bootstrap.class, unseen.runAMinute());
+    }
+
+    @Test
+    void aTargetThatComesUpLateStillHoldsTheBootstrap() throws Exception {
+        ScriptedStart start = beside(LOST, STATIC);
+        TargetState backup = start.backup;
+        start.backup = new TargetState.Unreadable("no credentials");
+        assertInstanceOf(StartStep.Wait.class, start.runARound());
+
+        start.backup = backup;
+
+        assertInstanceOf(StartStep.Wait.class, start.runAMinute());
     }
 
     @Test
@@ -275,7 +290,7 @@ class BackupGateTest {
     }
 
     private static TargetState read(TargetState.Content content) {
-        return new TargetState.Read(content, "", List.of());
+        return new TargetState.Read(content, "", List.of(), List.of());
     }
 
     private static void respond(ScriptedStart start, long cluster, Set<String> started) {

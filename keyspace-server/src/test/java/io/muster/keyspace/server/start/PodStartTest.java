@@ -173,7 +173,10 @@ class PodStartTest {
                                 Stream.of(flags))
                         .toArray(String[]::new));
         start.backup = new TargetState.Read(
-                new TargetState.Restorable("timeline", CLUSTER, LOST, Set.of(), 9, 9, Instant.EPOCH), "", List.of());
+                new TargetState.Restorable("timeline", CLUSTER, LOST, Set.of(), 9, 9, Instant.EPOCH),
+                "",
+                List.of(),
+                List.of());
         return start;
     }
 

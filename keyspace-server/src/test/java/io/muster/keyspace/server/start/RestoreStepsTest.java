@@ -163,7 +163,9 @@ class RestoreStepsTest {
     static Stream<Named<Consumer<ScriptedStart>>> interruptions() {
         return Stream.of(
                 Named.of("a renewal", start -> start.heartbeat = present(LAST.renewed(2))),
-                Named.of("a new head", start -> start.backup = new TargetState.Read(STATE, "later", List.of())),
+                Named.of(
+                        "a new head",
+                        start -> start.backup = new TargetState.Read(STATE, "later", List.of(), List.of())),
                 Named.of("a failed read of the token", start -> start.heartbeat = new HeartbeatReading.Unreadable("")),
                 Named.of("a failed read of the target", start -> start.backup = new TargetState.Unreadable("")),
                 Named.of("a member's response", start -> responds(start, "c", OLD, 0)));
@@ -284,8 +286,8 @@ class RestoreStepsTest {
                 Named.of("just before its renewal", start -> start.overtaking = Optional.of(CLAIMED)),
                 Named.of(
                         "in the target",
-                        start ->
-                                start.backup = new TargetState.Read(STATE, "", List.of(new Supersession(OLD, RIVAL)))));
+                        start -> start.backup =
+                                new TargetState.Read(STATE, "", List.of(new Supersession(OLD, RIVAL)), List.of())));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -388,7 +390,61 @@ class RestoreStepsTest {
 
         start.probes.clear();
 
+        assertInstanceOf(StartStep.Resume.class, start.runAMinute());
+    }
+
+    @Test
+    void anOldMemberWaitsWhileAnotherHistoryRenewsUnlessItsOwnClusterHasALeader() throws Exception {
+        ScriptedStart start = withData(false);
+        for (int renewal = 0; renewal < 200; renewal++) {
+            start.heartbeat = present(new ClusterHeartbeat(
+                    CLUSTER + 1,
+                    RIVAL,
+                    renewal,
+                    PERIOD,
+                    true,
+                    END.plusSeconds(renewal),
+                    100,
+                    1,
+                    List.of(url("rival")),
+                    List.of(),
+                    List.of()));
+            assertInstanceOf(StartStep.Wait.class, start.runARound());
+        }
+
+        responds(start, "b", OLD, 1);
+
         assertInstanceOf(StartStep.Resume.class, start.runARound());
+    }
+
+    @Test
+    void aRecoveredMemberHoldsARestoreOffWhileItWaits() throws Exception {
+        ScriptedStart start = lost("a");
+        MemberInfo self = INITIAL.named("a").orElseThrow();
+        var member = new LocalData.StoredMember(
+                new MemberIdentity(CLUSTER, self.id(), List.of(self)), false, false, false, false);
+        start.data = new LocalData(Optional.of(member), false, false, Set.of(), Optional.empty(), false, List.of(), 0);
+        start.history = History.assigned(99);
+
+        assertInstanceOf(StartStep.Wait.class, start.runARound());
+        assertNotEquals(LAST.nonce(), register(start).nonce());
+        assertInstanceOf(StartStep.Resume.class, start.runAMinute());
+    }
+
+    @Test
+    void aSuccessorWithoutASnapshotOrAWriteIsRestoredAgain() throws Exception {
+        ScriptedStart start = lost("a");
+        Instant later = END.plus(PERIOD.multipliedBy(3));
+        start.heartbeat = present(
+                new ClusterHeartbeat(CLUSTER, RIVAL, 1, PERIOD, true, later, 5, 3, List.of(), List.of(OLD), List.of()));
+        assertWaits(start, "the backup ends at");
+
+        start.backup =
+                new TargetState.Read(STATE, "", List.of(), List.of(new TargetState.TimelineEnd(RIVAL, 5, later)));
+
+        assertTrue(assertInstanceOf(StartStep.Wait.class, start.runARound())
+                .reason()
+                .contains("the backup is restored once"));
     }
 
     /// A server without data beside a lost cluster. Another one waits at the address of b.
@@ -437,7 +493,7 @@ class RestoreStepsTest {
     }
 
     private static void holds(ScriptedStart start, TargetState.Content content) {
-        start.backup = new TargetState.Read(content, "head", List.of());
+        start.backup = new TargetState.Read(content, "head", List.of(), List.of());
     }
 
     private static void waitsAt(ScriptedStart start, String name, long cluster) {

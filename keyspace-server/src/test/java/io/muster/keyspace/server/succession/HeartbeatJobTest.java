@@ -151,6 +151,22 @@ class HeartbeatJobTest {
     }
 
     @Test
+    void machinesThatHaveWaitedToRestoreAreReportedForAWhile() {
+        Node leader = start(OLD, Role.LEADER);
+        pass(TIMING.watch());
+        var found = (HeartbeatReading.Present) outsider.register.read().join();
+        var _ = outsider.register
+                .replace(found, found.heartbeat().withWaiting(List.of("https://staging:2380")))
+                .join();
+
+        pass(TIMING.renewal().multipliedBy(2));
+        assertTrue(leader.findings().contains("https://staging:2380"), leader::findings);
+
+        pass(TIMING.restoreAfter());
+        assertEquals("", leader.findings());
+    }
+
+    @Test
     void nobodyRenewsWithoutAQuorum() {
         Node leader = start(OLD, Role.LEADER);
         Node follower = start(OLD, Role.FOLLOWER);

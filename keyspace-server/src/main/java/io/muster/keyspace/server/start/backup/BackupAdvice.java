@@ -104,4 +104,10 @@ public record BackupAdvice(StartInput in, StartSettings.BackupUse backup, Target
         words.addAll(List.of("--initial-cluster", cluster.format(), "--initial-cluster-token", backup.clusterToken()));
         return words.stream().map(ShellWord::of).collect(Collectors.joining(" "));
     }
+
+    /// How to do without `--backup-restore-after`, which implies a setting that others may need.
+    public static String withoutRestore(StartSettings settings) {
+        return "remove --backup-restore-after"
+                + (settings.join() instanceof StartSettings.Joining.Auto ? ", and set --join=auto" : "");
+    }
 }

@@ -32,6 +32,9 @@ public final class BackupGate {
     // Each attempt on a target that hangs takes seconds, and the agreement has many rounds.
     private static final Duration FAILURE_LIFETIME = Duration.ofMinutes(1);
 
+    // A new role's credentials and the network may come up after the machine.
+    private static final Duration RETRY_TIME = Duration.ofSeconds(30);
+
     private sealed interface Verdict {
         record Open() implements Verdict {}
 
@@ -92,8 +95,16 @@ public final class BackupGate {
             case TargetState.Unreadable(String reason) -> {
                 String problem = "cannot read the backup at " + backup.url() + ": " + reason;
                 if (in.settings().restoreAfter().isPresent()) {
-                    yield new Verdict.Hold(waitFor("waiting to start a new cluster: " + problem
-                            + "; correct the target or its settings, or remove --backup-restore-after"));
+                    yield new Verdict.Hold(waitFor(
+                            "waiting to start a new cluster: " + problem + "; correct the target or its settings, or "
+                                    + BackupAdvice.withoutRestore(in.settings())));
+                }
+                if (isRetrying(in)) {
+                    yield new Verdict.Hold(new StartStep.Wait(
+                            WaitCause.Kind.BACKUP_UNREADABLE.cause(),
+                            problem + "; retrying for " + RETRY_TIME.toSeconds()
+                                    + " s before a new cluster starts without it",
+                            PAUSE));
                 }
                 in.report(
                         StartStep.Level.WARNING,
@@ -103,6 +114,10 @@ public final class BackupGate {
         };
     }
 
+    private static boolean isRetrying(StartInput in) {
+        return in.seen().sinceFirst(WaitCause.Kind.BACKUP_UNREADABLE).compareTo(RETRY_TIME) < 0;
+    }
+
     private static TargetState state(StartInput in) {
         ClusterObservation seen = in.seen();
         boolean patient = in.settings().restoreAfter().isPresent();
@@ -110,7 +125,7 @@ public final class BackupGate {
         if (seen.isRecent(TargetState.Read.class, READ_LIFETIME)) {
             return known.orElseThrow();
         }
-        TargetState now = !patient && seen.isRecent(TargetState.Unreadable.class, FAILURE_LIFETIME)
+        TargetState now = !patient && !isRetrying(in) && seen.isRecent(TargetState.Unreadable.class, FAILURE_LIFETIME)
                 ? seen.earlier(TargetState.Unreadable.class).orElseThrow()
                 : in.need(new StartQuery.ReadBackup());
         // An outage must not release a server that has seen the backup.

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Whether the backup target has the last state of the cluster that wrote a heartbeat.
 record RestoreSource(ClusterHeartbeat heartbeat, TargetState.Read target) {
@@ -52,14 +53,23 @@ record RestoreSource(ClusterHeartbeat heartbeat, TargetState.Read target) {
         return Optional.empty();
     }
 
-    // Each history has its own indexes.
+    // A successor without a snapshot has no state of its own, but its heads show that no client has written to it.
     private Optional<String> age(TargetState.Restorable state) {
-        boolean complete = state.history() == heartbeat.history() && state.index() >= heartbeat.index();
-        Duration lag = Duration.between(state.time(), heartbeat.time());
-        return !complete && lag.compareTo(heartbeat.restoreAfter()) > 0
-                ? Optional.of("the backup ends at " + state.time() + ", but the cluster ran until " + heartbeat.time()
-                        + OTHER_URL)
-                : Optional.empty();
+        Set<Long> own = histories();
+        boolean current = Stream.concat(
+                        Stream.of(new TargetState.TimelineEnd(state.history(), state.index(), state.time())),
+                        target.covered().stream().filter(end -> own.contains(end.history())))
+                .anyMatch(this::reachesHeartbeat);
+        return current
+                ? Optional.empty()
+                : Optional.of("the backup ends at " + state.time() + ", but the cluster ran until " + heartbeat.time()
+                        + OTHER_URL);
+    }
+
+    // Each history has its own indexes.
+    private boolean reachesHeartbeat(TargetState.TimelineEnd end) {
+        return (end.history() == heartbeat.history() && end.index() >= heartbeat.index())
+                || Duration.between(end.time(), heartbeat.time()).compareTo(heartbeat.restoreAfter()) <= 0;
     }
 
     /// All that a successor replaces. Old disks may hold any of them.

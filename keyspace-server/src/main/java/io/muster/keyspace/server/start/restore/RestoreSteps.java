@@ -55,6 +55,12 @@ record RestoreSteps(StartInput in, HeartbeatReading.Present register, int size, 
         if (source.objection().isPresent()) {
             return byHand(in, replies, source.objection().get());
         }
+        Optional<String> response = response();
+        if (response.isPresent()) {
+            // Another cause starts the time again: a member that hangs is usually about to be rebooted.
+            standDown(in);
+            return new StartStep.Wait(WaitCause.Kind.RESTORE_BLOCKED.cause(), response.get(), PAUSE);
+        }
         WaitCause cause = WaitCause.Kind.CLUSTER_SILENT.about(
                 heartbeat.nonce() ^ target.heartbeat().hashCode());
         Duration period =
@@ -70,15 +76,13 @@ record RestoreSteps(StartInput in, HeartbeatReading.Present register, int size, 
             Duration pause = Collections.min(List.of(period.dividedBy(20), PAUSE_MAX));
             return new StartStep.Wait(
                     cause,
-                    response()
-                            .orElse(SILENT + "; the backup is restored once the cluster has renewed no heartbeat for "
-                                    + seconds(period) + ", in " + seconds(roughly(left, period)) + " at the earliest"),
+                    SILENT + "; the backup is restored once the cluster has renewed no heartbeat for " + seconds(period)
+                            + ", in " + seconds(roughly(left, period)) + " at the earliest",
                     pause);
         }
         Function<String, StartStep> blocked = reason -> new StartStep.Wait(
                 cause, "the cluster has renewed no heartbeat for " + seconds(period) + ", but " + reason, PAUSE);
-        return response()
-                .or(() -> obstacle(findable))
+        return obstacle(findable)
                 .map(blocked)
                 .or(() -> StagingSteps.next(in, source.state().orElseThrow(), size, blocked))
                 .or(() -> claim(source).map(blocked))
@@ -119,7 +123,7 @@ record RestoreSteps(StartInput in, HeartbeatReading.Present register, int size, 
         return responses.isEmpty()
                 ? Optional.empty()
                 : Optional.of("a member may still run: " + responses
-                        + "; the backup is restored once nothing responds at these addresses");
+                        + "; the wait for a restore begins once nothing responds at these addresses");
     }
 
     private Optional<String> obstacle(boolean findable) {

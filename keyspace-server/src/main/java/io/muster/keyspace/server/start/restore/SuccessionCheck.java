@@ -1,8 +1,7 @@
 package io.muster.keyspace.server.start.restore;
 
-import io.muster.common.heartbeat.ClusterHeartbeat;
+import io.muster.keyspace.server.start.backup.BackupAdvice;
 import io.muster.keyspace.server.start.step.LocalData;
-import io.muster.keyspace.server.start.step.Sighting;
 import io.muster.keyspace.server.start.step.StartEffect;
 import io.muster.keyspace.server.start.step.StartInput;
 import io.muster.keyspace.server.start.step.StartQuery;
@@ -13,11 +12,9 @@ import io.muster.keyspace.server.succession.HeartbeatReading;
 import io.muster.keyspace.server.succession.HeartbeatWrite;
 import io.muster.member.backup.Supersession;
 import io.muster.member.backup.TargetState;
-import io.muster.member.cluster.RunningCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 
 /// Keeps a member with data from serving if a restored cluster has succeeded its own.
 final class SuccessionCheck {
@@ -43,26 +40,23 @@ final class SuccessionCheck {
                         && read.superseded().stream().map(Supersession::history).anyMatch(id -> id == history))) {
             return Optional.of(superseded(in, member));
         }
-        if (reading instanceof HeartbeatReading.Present present
-                && present.heartbeat().history() != history) {
-            Optional<StartStep> wait = besideHolder(in, member, present.heartbeat());
-            if (wait.isPresent()) {
-                return wait;
-            }
+        Optional<StartStep> rival = new RivalWatch(in, member, history).next(reading);
+        if (rival.isPresent()) {
+            return rival;
         }
         if (reading instanceof HeartbeatReading.Present present
                 && present.heartbeat().clusterId() == member.identity().clusterId()) {
             return renew(in, present);
         }
         Optional<String> doubt = doubt(target, reading, history);
-        return doubt.isEmpty() || history == 0 || hasLeader(in, member, history)
+        return doubt.isEmpty() || history == 0 || new RivalWatch(in, member, history).hasOwnLeader()
                 ? Optional.empty()
                 : Optional.of(new StartStep.Wait(
                         WaitCause.Kind.SUCCESSION_UNKNOWN.cause(),
                         "this member starts once it can tell that no restored cluster has succeeded its own. The heartbeat: "
                                 + describe(reading) + ". The backup target: "
                                 + doubt.get()
-                                + ". To start without this check, remove --backup-restore-after",
+                                + ". To start without this check, " + BackupAdvice.withoutRestore(in.settings()),
                         PAUSE));
     }
 
@@ -109,30 +103,6 @@ final class SuccessionCheck {
         return new StartStep.Refuse(StartStep.Refuse.FINAL, explainSuperseded(dataDir));
     }
 
-    // No record names the history that a recovery or a restore by hand begins, and it needs none of the old members.
-    private static Optional<StartStep> besideHolder(
-            StartInput in, LocalData.StoredMember member, ClusterHeartbeat heartbeat) {
-        if (!member.restored() && member.identity().members().size() > 1) {
-            return Optional.empty();
-        }
-        for (RunningCluster holder : Sighting.at(in, heartbeat.peerUrls().stream(), Set.of(heartbeat.clusterId()))
-                .responses()) {
-            if (holder.history() == heartbeat.history()
-                    && holder.leaderId() != 0
-                    && holder.member(member.identity().memberId()).isEmpty()) {
-                return Optional.of(new StartStep.Wait(
-                        WaitCause.Kind.SUCCESSION_UNKNOWN.cause(),
-                        "this member would serve beside cluster " + Long.toHexString(heartbeat.clusterId())
-                                + ", which has the heartbeat and runs at " + heartbeat.peerUrls()
-                                + ". To replace that cluster, stop it. To join it, move "
-                                + in.settings().dataDir()
-                                + " away. To run a copy, start it without the token and the backup",
-                        PAUSE));
-            }
-        }
-        return Optional.empty();
-    }
-
     // The swap orders this start against a claim: either the claim fails, or the next round reads it.
     private static Optional<StartStep> renew(StartInput in, HeartbeatReading.Present present) {
         WaitCause.Kind conflict = WaitCause.Kind.HEARTBEAT_CHANGING;
@@ -142,19 +112,6 @@ final class SuccessionCheck {
                         && in.need(renewal) instanceof HeartbeatWrite.Overtaken
                 ? Optional.of(new StartStep.Wait(conflict.cause(), "", CONFLICT_PAUSE))
                 : Optional.empty();
-    }
-
-    private static boolean hasLeader(StartInput in, LocalData.StoredMember member, long history) {
-        for (RunningCluster peer : Sighting.at(
-                        in,
-                        StartInput.peerUrls(member.identity().members()),
-                        Set.of(member.identity().clusterId()))
-                .responses()) {
-            if (peer.history() == history && peer.leaderId() != 0) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static String describe(HeartbeatReading reading) {

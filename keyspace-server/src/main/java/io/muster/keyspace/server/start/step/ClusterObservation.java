@@ -29,10 +29,13 @@ public final class ClusterObservation {
         }
     }
 
+    /// The waits of one kind.
+    private record Waits(int count, long firstNanos) {}
+
     private record Past(
             Map<Class<?>, Result> results,
             Optional<Waiting> waiting,
-            Map<WaitCause.Kind, Integer> waits,
+            Map<WaitCause.Kind, Waits> waits,
             List<StartStep.Report> reports,
             boolean proxy) {}
 
@@ -95,8 +98,11 @@ public final class ClusterObservation {
         Waiting waiting = waitingFor(wait.cause())
                 .map(same -> same.repeatedAt(nowNanos))
                 .orElseGet(() -> new Waiting(wait.cause(), nowNanos, 1, nowNanos, 0));
-        Map<WaitCause.Kind, Integer> waits = new HashMap<>(past.waits());
-        waits.merge(wait.cause().kind(), 1, Integer::sum);
+        Map<WaitCause.Kind, Waits> waits = new HashMap<>(past.waits());
+        waits.merge(
+                wait.cause().kind(),
+                new Waits(1, nowNanos),
+                (before, _) -> new Waits(before.count() + 1, before.firstNanos()));
         // Only between rounds, so that a round never repeats a report.
         List<StartStep.Report> reports = past.reports().size() > REPORTS_MAX ? List.of() : past.reports();
         return with(new Past(past.results(), Optional.of(waiting), waits, reports, past.proxy()));
@@ -172,7 +178,14 @@ public final class ClusterObservation {
 
     /// The number of waits of this kind in the whole start.
     public int waits(WaitCause.Kind kind) {
-        return past.waits().getOrDefault(kind, 0);
+        return Optional.ofNullable(past.waits().get(kind)).map(Waits::count).orElse(0);
+    }
+
+    /// The time since the first wait of this kind; zero if there has been none.
+    public Duration sinceFirst(WaitCause.Kind kind) {
+        return Duration.ofNanos(Optional.ofNullable(past.waits().get(kind))
+                .map(all -> nanos - all.firstNanos())
+                .orElse(0L));
     }
 
     /// Whether this start has asked a running cluster for a place. It then neither registers nor begins as an

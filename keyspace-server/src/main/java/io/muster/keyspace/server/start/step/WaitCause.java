@@ -32,7 +32,9 @@ public record WaitCause(Kind kind, long subject) {
         RESTORE_BLOCKED(Volume.WARNING),
         SUCCESSION_NOTICE(Volume.WARNING),
         SUCCESSION_UNKNOWN(Volume.WARNING),
+        RIVAL_HEARTBEAT(Volume.WARNING),
         HEARTBEAT_CHANGING(Volume.ONCE),
+        BACKUP_UNREADABLE(Volume.WARNING),
         BACKUP_EXISTS(Volume.WARNING),
         KUBERNETES(Volume.WARNING),
         V04_PEERS(Volume.ONCE);
