@@ -197,7 +197,7 @@ class DocumentedRecoveryIT {
 
     @Test
     void restoresAScheduledBackup() throws IOException {
-        Runbook runbook = Runbook.of("restore-snapshot");
+        Runbook runbook = Runbook.of("restore").steps(2, 3);
         String restore = runbook.command(0);
         String backUp = "MUSTER_BACKUP_DIR=saved MUSTER_BACKUP_KEEP=2 ETCDCTL_ENDPOINTS=" + m1.clientUrl() + " sh '"
                 + Image.current().program("etcd").resolveSibling("../launch/backup.sh") + "'";

@@ -23,7 +23,11 @@ class ManualLinksTest {
 
     @Test
     void everyPageIsReachableFromTheReadme() throws IOException {
-        assertEquals(List.of(), new ManualLinks(Reactor.ROOT).unreachablePages());
+        assertEquals(
+                Runbook.FORWARDS.stream()
+                        .map(name -> "docs/runbooks/" + name + ".md")
+                        .toList(),
+                new ManualLinks(Reactor.ROOT).unreachablePages());
     }
 
     @Test

@@ -83,7 +83,7 @@ class RecoveryRunbooksIT {
                 done -> done.exitCode() == 0);
         recoverDeletedKeys();
 
-        Runbook runbook = Runbook.of("restore-backup");
+        Runbook runbook = Runbook.of("restore").steps(0, 2);
         m1.type(ETCDCTL + "del /app/config");
         Eventually.await(
                 "the upload of the last write",
@@ -152,7 +152,7 @@ class RecoveryRunbooksIT {
         Runbook runbook = Runbook.of("other-history");
         m1.type("etcdctl --endpoints \"$URL\" snapshot save keys.db");
         m3.kill();
-        m3.type(Runbook.of("restore-snapshot").command(0));
+        m3.type(Runbook.of("restore").steps(2, 3).command(0));
         m3.start("etcd");
         m3.awaitExit("this member belongs to another history than its cluster");
 
@@ -180,7 +180,7 @@ class RecoveryRunbooksIT {
     }
 
     private void restoreADataDirectory() {
-        Runbook runbook = Runbook.of("restore-data-directory");
+        Runbook runbook = Runbook.of("restore").steps(3, 6);
         all.forEach(RunbookMachine::kill);
         m2.type("cp -a m2 copy && if [ -d m2-wal ]; then cp -a m2-wal copy/member/wal; fi");
 

@@ -19,6 +19,8 @@ import org.commonmark.node.FencedCodeBlock;
 /// same order. `…` stands for any part of a line.
 final class Runbook {
     static final Path DIRECTORY = Reactor.ROOT.resolve("docs/runbooks");
+    /// Pages that only forward from an address that an earlier release has published.
+    static final List<String> FORWARDS = List.of("restore-backup", "restore-data-directory", "restore-snapshot");
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     private record Step(String command, String shown) {
@@ -62,6 +64,14 @@ final class Runbook {
 
     static Runbook of(String name) {
         return new Runbook(name);
+    }
+
+    /// Keeps only one of a page's alternatives: the steps from one number up to another, which then count from 0.
+    Runbook steps(int from, int to) {
+        steps.subList(to, steps.size()).clear();
+        steps.subList(0, from).clear();
+        notRun.retainAll(steps);
+        return this;
     }
 
     /// A step's command as printed. The step counts as run once its output is checked.
