@@ -116,12 +116,21 @@ public record Timeline(ObjectStore store, TimelineId id, Optional<BackupKey> key
         return BranchSorter.sort(this, soundHead(), snapshotsAfter(index), changesAfter(index));
     }
 
-    /// Like [#branchesAfter], from no earlier than the newest snapshot, and at least with the objects after the head.
-    /// A single branch has all snapshots. A fork that ends earlier goes unnoticed.
+    /// Like [#branchesAfter], from no earlier than the last snapshot but one, and at least with the objects after the
+    /// head. A single branch has all snapshots.
+    ///
+    /// A fork may appear while a snapshot is taken, and end before it. The uploader looks this far back
+    /// before the next snapshot, so no fork ends earlier.
     public List<Branch> recentBranches(long listedThrough) throws IOException {
         Optional<Head> head = soundHead();
         List<Full> snapshots = snapshots();
-        long base = snapshots.isEmpty() ? -1 : snapshots.getLast().index() - 1;
+        long base = snapshots.reversed().stream()
+                        .mapToLong(Full::index)
+                        .distinct()
+                        .limit(2)
+                        .min()
+                        .orElse(0)
+                - 1;
         long after = head.map(found -> Math.min(found.index() - 1, Math.max(base, listedThrough)))
                 .orElse(base);
         List<Changes> changes = changesAfter(after);

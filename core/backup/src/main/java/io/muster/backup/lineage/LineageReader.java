@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reads the [BackupLineage] of a target. The first read lists each timeline from its newest snapshot on, and most
+/// Reads the [BackupLineage] of a target. The first read lists the two newest periods between snapshots, and most
 /// later reads list only the new objects. For one thread at a time.
 public final class LineageReader {
     // A delayed upload can fork a folder before the part that is listed.
@@ -122,7 +122,7 @@ public final class LineageReader {
         forked.add(folder);
     }
 
-    // A cluster that leaves a forked folder records its branch, which shows a fork before the newest snapshot.
+    // A cluster that leaves a forked folder records its branch, which shows a fork before the listed part.
     private boolean learnForks(List<TimelineSummary> timelines) {
         boolean learned = false;
         for (TimelineId id :

@@ -51,7 +51,7 @@ public record Inventory(Timeline timeline, Optional<Head> head, List<Full> snaps
                 .orElseThrow(() -> new IOException("the timeline " + id() + " has forked meanwhile"));
     }
 
-    /// For a listing that has only the changes after the newest snapshot.
+    /// For a listing that lacks older changes.
     Inventory fromNewestSnapshot() {
         return new Inventory(
                 timeline, head, snapshots.reversed().stream().limit(1).toList(), changes);

@@ -94,6 +94,10 @@ final class UpkeepRun {
             cleanUp(expiry, newest.isPresent() ? snapshots : List.of(), base);
             deleteOldHeads(base);
             if (newest.map(this::isOutdated).orElse(true)) {
+                if (timeline.recentBranches(-1).size() > 1) {
+                    forked = true;
+                    return true;
+                }
                 uploadSnapshot();
                 restorable = true;
                 new LineageReader(timeline.store(), timeline.key())

@@ -29,17 +29,17 @@ class CatalogTest {
     private final NamedLog log = new NamedLog(store, 1);
 
     @Test
-    void aWeekOfObjectsCostsTheListingOfItsLastDay() throws IOException {
+    void aWeekOfObjectsCostsTheListingOfItsLastTwoDays() throws IOException {
         log.fillWeek(START);
 
         store.pages = 0;
         assertEquals(
-                NamedLog.PER_DAY + 1,
+                2 * NamedLog.PER_DAY + 1,
                 Catalog.readFor(NEWEST, store, Optional.empty(), "")
                         .select(NEWEST)
                         .changes()
                         .size());
-        assertTrue(store.pages < 25, store.pages + " pages");
+        assertTrue(store.pages < 45, store.pages + " pages");
 
         var reader = new LineageReader(store, Optional.empty());
         for (int i = 0; i < 100; i++) {
