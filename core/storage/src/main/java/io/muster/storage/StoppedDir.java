@@ -93,11 +93,15 @@ public final class StoppedDir implements AutoCloseable {
 
     /// Deletes the temporary files of commands that were killed.
     public void deleteLeftovers() throws IOException {
-        for (Path file : list(dataDir)) {
-            if (file.getFileName().toString().startsWith(Scratch.PREFIX)) {
-                Directories.delete(file);
-            }
+        for (Path file : leftovers(dataDir)) {
+            Directories.delete(file);
         }
+    }
+
+    private static List<Path> leftovers(Path dataDir) throws IOException {
+        return list(dataDir).stream()
+                .filter(file -> file.getFileName().toString().startsWith(Scratch.PREFIX))
+                .toList();
     }
 
     /// A temporary data directory with a copy of the member and its log.
@@ -181,6 +185,29 @@ public final class StoppedDir implements AutoCloseable {
         return backups;
     }
 
+    /// Fails if a command was killed in [#replace] between the two members, which leaves a directory that looks new.
+    ///
+    /// @throws UnusableDataDir with the ways to continue
+    public static void checkReplacementEnded(DataSettings data) throws IOException {
+        Path dataDir = data.dataDir();
+        // The server repeats its own restore, and continues a migration.
+        if (!Files.isDirectory(dataDir)
+                || !Files.isReadable(dataDir)
+                || leftovers(dataDir).stream().allMatch(new StagingDir(data).path()::equals)
+                || RenamePlan.isPending(dataDir)
+                || DataDir.isOurs(dataDir)
+                || MemberDir.isForeign(dataDir)) {
+            return;
+        }
+        Optional<Path> previous = newestBackup(dataDir);
+        if (previous.isPresent()) {
+            throw new UnusableDataDir("a restore or recovery of " + dataDir + " was interrupted, and left no member."
+                    + " Repeat the restore, or return to the previous data: move the content of " + previous.get()
+                    + " back into " + dataDir
+                    + (data.walDir() == null ? "" : ", and do the same in " + data.walDir()));
+        }
+    }
+
     /// Moves a removed member into a backup directory, so that a new one can start. Root may call this for any user.
     ///
     /// @return the directories that hold its files
@@ -193,6 +220,8 @@ public final class StoppedDir implements AutoCloseable {
                 Files.delete(lock);
             }
             stopped.requireReplaceable(walDir, "move the directory away");
+            // Without a member, leftovers would pass for an interrupted restore.
+            stopped.deleteLeftovers();
             // The member goes last, so that an interruption leaves it refusing to start.
             if (walDir != null && Files.exists(walDir)) {
                 setAside(logFiles(walDir), walDir.resolve(backupName(now))).ifPresent(backups::add);

@@ -65,10 +65,17 @@ record StartFiles(ServerConfig config) {
                 ClusterFile.clusterId(dataDir));
     }
 
-    /// Fails if a mark keeps the member from starting.
+    /// Fails if a mark or an interrupted restore keeps the member from starting.
     ///
     /// @return whether its data is to be set aside unread
     boolean checkMarks() throws StartFailure {
+        try {
+            StoppedDir.checkReplacementEnded(config.data());
+        } catch (UnusableDataDir e) {
+            throw new StartFailure(String.valueOf(e.getMessage()), e);
+        } catch (IOException e) {
+            throw new StartFailure("cannot read " + Reason.of(config.dataDir(), e), e);
+        }
         Optional<StartStep> step = StartSequence.beforeReading(
                 StartSettings.of(config), RemovalMark.isSet(config.dataDir()), SupersededMark.isSet(config.dataDir()));
         if (step.orElse(null) instanceof StartStep.Refuse refusal) {

@@ -9,6 +9,7 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.storage.DataDir;
 import io.muster.storage.MemberIdentity;
 import io.muster.storage.RemovalMark;
+import io.muster.storage.StagingDir;
 import io.muster.testing.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,35 @@ class StartFilesTest {
         assertFalse(DataDir.isOurs(data));
         assertTrue(Files.exists(data.resolve("removed").resolve(segment)));
         assertTrue(Files.exists(data.resolve("removed/member/identity")));
+    }
+
+    @Test
+    void aKilledReplacementIsNotTakenForANewDirectory(@TempDir Path data) throws Exception {
+        ServerConfig config = ServerConfig.parse(List.of("--data-dir=" + data), Map.of());
+        DataDir.open(data, null, new MemberIdentity(1, 2, List.of(config.member(2))))
+                .close();
+        Files.createDirectory(data.resolve(".unfinished-1"));
+        Path previous = Files.createDirectory(data.resolve("backup-20270101T000000.000Z"));
+        Files.move(data.resolve("member"), previous.resolve("member"));
+
+        StartFailure failure = assertThrows(StartFailure.class, new StartFiles(config)::checkMarks);
+        assertTrue(String.valueOf(failure.getMessage()).contains("move the content of " + previous));
+
+        Files.move(previous.resolve("member"), data.resolve("member"));
+        assertFalse(new StartFiles(config).checkMarks());
+    }
+
+    @Test
+    void aMemberThatIsSetAsideIsNotTakenForAKilledReplacement(@TempDir Path data) throws Exception {
+        ServerConfig config = ServerConfig.parse(List.of("--data-dir=" + data), Map.of());
+        DataDir.open(data, null, new MemberIdentity(1, 2, List.of(config.member(2))))
+                .close();
+        Files.createDirectory(data.resolve(".unfinished-1"));
+
+        new StartFiles(config).keepAside();
+        Files.createDirectory(new StagingDir(config.data()).path());
+
+        assertFalse(new StartFiles(config).checkMarks());
     }
 
     @Test
