@@ -123,7 +123,8 @@ public final class TargetAccess {
                 used.isEmpty()
                         ? "it is not encrypted, so a restore must omit --backup-key-file"
                         : "it is encrypted with the key " + used + ", and --backup-key-file "
-                                + (given.isEmpty() ? "is not set" : "has the key " + given));
+                                + (given.isEmpty() ? "is not set" : "has the key " + given)
+                                + "; give this server, and any restore command, the backup's key");
     }
 
     private static List<String> names(List<TimelineId> timelines) {
