@@ -64,10 +64,11 @@ record HealingWait(World world, Machines machines) {
             throw new Violation(failure + ": " + state());
         }
         List<SimulatedMachine> all = machines.all();
-        // A script's settings lack --join auto, so its machine refuses to start once it has lost its data.
+        // A script's settings lack --join auto, so its machine stays out once it is empty or replaced.
         all.stream()
                 .filter(machine -> !machine.isLost() && machine.settings().existing())
-                .filter(machine -> machine.state().contains("has already been started, and its data is not in"))
+                .filter(machine -> machine.state().contains("has already been started, and its data is not in")
+                        || machine.state().contains("couldn't find local name"))
                 .forEach(SimulatedMachine::destroy);
         // Such a machine names the command that sets its data aside. Its operator replaces it instead.
         for (SimulatedMachine machine : all) {
