@@ -53,7 +53,7 @@ final class ChaosRun implements HistoryListener {
             if (cluster.members().stream().noneMatch(ChaosMember::hasVersionLimit)) {
                 epochs.getLast().v3().awaitRevisions(1);
             }
-            faults.bring(this::check);
+            faults.bring(Report.ENOUGH_MET, this::check);
             Epoch last = epochs.getLast();
             last.stopClients();
             last.v3().finish();

@@ -58,8 +58,9 @@ final class FaultRounds {
 
     /// Brings all faults of the run.
     ///
+    /// @param enoughMet the number of operations that must meet a fault for the run to count
     /// @param check is called after each, when the cluster has recovered
-    void bring(Consumer<Fault> check) throws InterruptedException {
+    void bring(long enoughMet, Consumer<Fault> check) throws InterruptedException {
         if (options.killAll() > 0) {
             for (int i = 0; i < options.killAll(); i++) {
                 bring(new ProcessFault.KillAll(), Duration.ZERO, check);
@@ -71,18 +72,25 @@ final class FaultRounds {
         do {
             for (Fault fault : schedule.round()) {
                 // A round begins below the cluster version of v3, whose clients must run before the end.
-                if (first || System.nanoTime() < end || fault instanceof OperatorFault.MixedVersions) {
+                if (first || continues(end, enoughMet) || fault instanceof OperatorFault.MixedVersions) {
                     bring(fault, schedule.length(fault), check);
                 }
             }
             first = false;
-        } while (System.nanoTime() < end);
+        } while (continues(end, enoughMet));
         // Some faults must hit a short window, and a run counts only if every kind has.
         for (Fault fault : schedule.round()) {
             if (kinds.contains(fault.name()) && counts.struck().getOrDefault(fault.name(), 0) == 0) {
                 bring(fault, schedule.length(fault), check);
             }
         }
+    }
+
+    // A slow machine completes fewer operations, so its run may take up to twice the requested time.
+    private boolean continues(long end, long enoughMet) {
+        long overtime = System.nanoTime() - end;
+        return overtime < 0
+                || (counts.met() < enoughMet && overtime < options.length().toNanos());
     }
 
     private void bring(Fault fault, Duration length, Consumer<Fault> check) throws InterruptedException {

@@ -86,7 +86,7 @@ final class RecipesRun {
                 users.begin(new KeyLoss(calls(0), "/locks/r0", false));
                 users.begin(new KeyLoss(calls(1), "/queues/" + QueueUser.QUEUE, true));
             }
-            faults.bring(_ -> {});
+            faults.bring(ENOUGH_HAND_OVERS, _ -> {});
             if (options.plants(PlantedBug.LOST_KEYS)) {
                 holdUntilTheLossShows();
             }

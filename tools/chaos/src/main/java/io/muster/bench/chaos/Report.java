@@ -14,7 +14,7 @@ import java.util.function.ToLongFunction;
 /// @param snapshots the number of compared snapshots
 /// @param unseen acknowledged writes that no watch could report
 record Report(Set<String> kinds, boolean lasting, int members, List<Evidence> histories, long snapshots, long unseen) {
-    private static final long ENOUGH_MET = 1_000;
+    static final long ENOUGH_MET = 1_000;
     private static final int ENOUGH_SHARE = 5;
     private static final int ENOUGH_EVENTS = 500;
     private static final int ENOUGH_TOLD = 100;
