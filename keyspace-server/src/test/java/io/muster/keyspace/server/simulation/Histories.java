@@ -66,6 +66,21 @@ final class Histories {
     /// begin another one.
     void diskLost() {
         open.values().removeIf(history -> history.log().hasEntries() && isUnknownToAMajority(history));
+        open.values().forEach(this::forgetVotesOfABlankMajority);
+    }
+
+    // Before the first entry, such a majority cannot tell its start from the first start of the cluster.
+    private void forgetVotesOfABlankMajority(SimulatedHistory history) {
+        List<Long> blank = history.initialMembers().stream()
+                .filter(id -> {
+                    SimulatedMember member = world.member(id);
+                    return member == null || !member.data().record().hasTakenPart();
+                })
+                .toList();
+        if (!history.log().hasEntries()
+                && blank.size() > history.initialMembers().size() / 2) {
+            history.forgetVotesOf(blank);
+        }
     }
 
     private boolean isUnknownToAMajority(SimulatedHistory history) {

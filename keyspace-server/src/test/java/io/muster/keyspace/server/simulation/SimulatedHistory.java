@@ -162,6 +162,10 @@ final class SimulatedHistory {
         return votes.putIfAbsent(List.of(member, term), candidate);
     }
 
+    void forgetVotesOf(List<Long> members) {
+        votes.keySet().removeIf(vote -> members.contains(vote.getFirst()));
+    }
+
     /// Notes that a member's log ends here.
     void reaches(long member, LogPosition end) {
         mostCurrent.merge(member, end, (before, now) -> before.reaches(now) ? before : now);
