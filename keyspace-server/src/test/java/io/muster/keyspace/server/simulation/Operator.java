@@ -213,6 +213,10 @@ final class Operator {
     }
 
     private void add(SimulatedMember via) {
+        // A real newcomer starts only once a member responds at a listed peer URL.
+        if (via.member().members().stream().allMatch(this::hasLeftItsListedUrl)) {
+            return;
+        }
         MemberInfo joining = World.info(nextMember++);
         MemberInfo nameless = new MemberInfo(joining.id(), "", joining.peerUrls(), List.of());
         var change = MemberProbe.change(via.member(), new MemberChange.Add(nameless));
@@ -223,5 +227,10 @@ final class Operator {
                 world.timeline().after(0, () -> world.join(joining, met).start());
             }
         });
+    }
+
+    private boolean hasLeftItsListedUrl(MemberInfo listed) {
+        SimulatedMember member = world.member(listed.id());
+        return member != null && !member.info().peerUrls().equals(listed.peerUrls());
     }
 }
