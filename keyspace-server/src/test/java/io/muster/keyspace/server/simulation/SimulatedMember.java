@@ -240,7 +240,10 @@ final class SimulatedMember {
         } catch (DamagedData e) {
             awaitRepair(started, machine, RepairNeed.of(e));
         } catch (UnusableDataDir e) {
-            refused(started, e);
+            // A forced start reports the end of its process as a failure of the disk.
+            if (!started.isEnded()) {
+                refused(started, e);
+            }
         }
     }
 
