@@ -132,7 +132,7 @@ class RecoveryRunbooksIT {
         m3.type("ETCDCTL_API=2 etcdctl backup --data-dir m3/backup-* --wal-dir m3-wal/backup-* --backup-dir earlier");
         resolveASplit();
         m2.type("grep -q given-up m2-wal/old-*/*.log");
-        m1.assertFails("etcdctl recover --data-dir m1/backup-* --wal-dir m1-wal", "which has another history");
+        m1.assertFails("etcdctl recover --data-dir m1/backup-* --wal-dir m1-wal", "has another history");
         restoreADataDirectory();
     }
 
