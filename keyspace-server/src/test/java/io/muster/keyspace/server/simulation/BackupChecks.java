@@ -75,8 +75,8 @@ record BackupChecks(World world, SimulatedBackups backups) {
     }
 
     private void checkReports(SimulatedHistory history) {
-        // After an outage, the log of a member that is forced to continue alone may not reach back to the backup.
-        if (world.histories().hasForced() && backups.target().hasFailed()) {
+        // A member that is forced to continue alone may prune its log before it can compare it with the backup.
+        if (world.histories().hasForced() && backups.target().hasHeldUpAMember()) {
             backups.ledger().mayLackProof();
         }
         WriteNode state = backups.tree().last(history);

@@ -35,6 +35,7 @@ final class SimulatedTarget {
     private final Set<Long> cutOff = new HashSet<>();
     private boolean down;
     private boolean failed;
+    private boolean slowed;
     private boolean writeOnce;
     private int latencyMillis = USUAL_MILLIS;
     private int failingPercent;
@@ -55,6 +56,7 @@ final class SimulatedTarget {
 
     void slowDown(int millis) {
         latencyMillis = Math.max(millis, USUAL_MILLIS);
+        slowed |= millis > USUAL_MILLIS;
     }
 
     /// Lets some requests fail. Such a put may still take effect, at once or seconds later.
@@ -74,9 +76,9 @@ final class SimulatedTarget {
         writeOnce = true;
     }
 
-    /// Whether any request has failed.
-    boolean hasFailed() {
-        return failed;
+    /// Whether any request has failed or was slow.
+    boolean hasHeldUpAMember() {
+        return failed || slowed;
     }
 
     boolean isReachableFrom(long machine) {
