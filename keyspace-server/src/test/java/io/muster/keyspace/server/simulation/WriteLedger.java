@@ -77,7 +77,9 @@ final class WriteLedger {
     void stored(String name, Content content) {
         SimulatedHistory history = content.history();
         if (history != null && name.matches(".*/(heads|snapshots|changes)/.*|.*/head")) {
-            begun.putIfAbsent(folderOf(name), history);
+            if (begun.putIfAbsent(folderOf(name), history) == null && isOlderThanItsOriginal(folderOf(name), history)) {
+                mayLackProof();
+            }
             String first = uploaders.computeIfAbsent(history, _ -> folderOf(name));
             if (!first.equals(folderOf(name))) {
                 if (Collections.frequency(uploaders.values(), first) > 1) {
@@ -101,6 +103,15 @@ final class WriteLedger {
                 giveUp((BitSet) content.writes().clone());
             }
         }
+    }
+
+    // Old disk images end at an entry that has expired from their original's timeline, so nothing can be compared.
+    private boolean isOlderThanItsOriginal(String folder, SimulatedHistory copy) {
+        String historyId = folder.substring(0, folder.lastIndexOf('-'));
+        return spans().stream()
+                .filter(other -> other.history() != copy && other.name().startsWith(historyId))
+                .anyMatch(other -> other.start() <= other.end()
+                        && other.start() > copy.log().last());
     }
 
     void deleted(String name) {
