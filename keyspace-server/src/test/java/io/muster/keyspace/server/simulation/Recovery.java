@@ -190,7 +190,6 @@ final class Recovery {
     }
 
     private boolean oddOnesHaveStopped(SimulatedHistory kept) {
-        List<Long> holders = sharing(kept).stream().map(SimulatedMember::id).toList();
         return members(kept).stream()
                 .filter(member -> member.history() != kept && member.isRunning() && !member.wasStoppedAsOdd())
                 // Without a log, a member under repair knows only the initial members, so it cannot count the voters.
@@ -198,9 +197,17 @@ final class Recovery {
                 // A member below the cluster version is sent nothing.
                 .filter(member -> !member.awaitsRestart())
                 .noneMatch(member -> member.member().voters().stream()
-                                .filter(holders::contains)
+                                .filter(holdersHeardBy(member, kept)::contains)
                                 .count()
                         > member.member().voters().size() / 2);
+    }
+
+    // A member has no link to a process that lacks the member's own cluster version.
+    private List<Long> holdersHeardBy(SimulatedMember member, SimulatedHistory kept) {
+        return sharing(kept).stream()
+                .filter(holder -> holder.runsVersion(member.member().cluster().version()))
+                .map(SimulatedMember::id)
+                .toList();
     }
 
     private static boolean mayJoin(SimulatedHistory history, SimulatedMember member) {
