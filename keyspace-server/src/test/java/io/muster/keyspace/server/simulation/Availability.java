@@ -116,8 +116,8 @@ final class Availability {
             // A leader notices that it depends on a follower without memory only when its other connections close.
             boolean full = up.stream().anyMatch(member -> member.heap().isLimited());
             this.faultTimeouts = (dropped || full ? TIMEOUTS_FOR_DEAD_CONNECTION : 0)
-                    // A repair starts another process, which the others must find again.
-                    + (world.addresses().involves(quorum.members()) ? TIMEOUTS_FOR_MOVE * (damaged ? 2 : 1) : 0)
+                    // The others must find a damaged member on its old files, while it waits, and without them.
+                    + (world.addresses().involves(quorum.members()) ? TIMEOUTS_FOR_MOVE * (damaged ? 3 : 1) : 0)
                     + (slow ? TIMEOUTS_FOR_SLOW_DISK : 0)
                     // A member whose engine waits for its disk still names a mover's previous process.
                     + (world.addresses().involves(quorum.members())
