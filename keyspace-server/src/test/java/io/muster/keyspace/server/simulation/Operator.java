@@ -116,6 +116,10 @@ final class Operator {
 
     // A repaired member knows that it has had data, so it takes no part in a second bootstrap.
     private boolean mayDamage(SimulatedMember member) {
+        // Without a repair, it would start empty from the initial list, which lacks its new address.
+        if (world.addresses().hasMoved(member) && !member.data().knowsRepairs()) {
+            return false;
+        }
         // One that has missed its history's first batch stops counting when it returns, as if it had lost its disk.
         return world.members().stream()
                         .allMatch(other ->
