@@ -46,6 +46,7 @@ final class LineageWatch {
     private final OwnAncestry ancestry;
     private Optional<Seat> examined = Optional.empty();
     private Optional<Seat> readFor = Optional.empty();
+    private Optional<BackupLineage> lastRead = Optional.empty();
     private Instant movedAt = Instant.EPOCH;
     private long ownStart;
     private boolean recorded;
@@ -134,14 +135,17 @@ final class LineageWatch {
     // A timeline that another member writes is in a shared target, where the asking member finds all of this.
     private boolean isArchived(LogPoint point, Found found) throws IOException {
         Head head = found.head();
+        // This thread also uploads, so it waits for no read of the lineage. The other member asks again.
         if (failures > 0
+                || lastRead.isEmpty()
+                || reads.isPending()
                 || head.writer() != source.member().id()
                 || !head.point().isKnown()
                 || point.index() > head.index()
                 || log.relationTo(head.point()) != Relation.CONTAINED) {
             return false;
         }
-        BackupLineage lineage = reads.read();
+        BackupLineage lineage = lastRead.orElseThrow();
         TimelineId own = found.timeline().id();
         Extents same = lineage.find(own)
                 .map(timeline -> timeline.ancestry().shares().plus(Extents.of(new LogPrefix(own, head.index()))))
@@ -218,6 +222,7 @@ final class LineageWatch {
                 if (stored.isEmpty()) {
                     return;
                 }
+                lastRead = stored;
                 if (proved) {
                     record(seat.orElseThrow(), found.orElseThrow().head(), stored.get());
                 } else if (source.leads()) {
