@@ -16,4 +16,5 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
+      - uses: ./.github/actions/maven
       - run: ./muster advisories

@@ -17,4 +17,5 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
+      - uses: ./.github/actions/maven
       - run: ./muster simulate --minutes 10
