@@ -1,7 +1,6 @@
 package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.Prerequisites;
@@ -107,11 +106,12 @@ class AutoscalingIT extends OnSystemdMachines {
 
     private void assertHealthyClusterFrom(int first) {
         Container last = machine(first + SIZE - 1);
-        assertEquals(
-                IntStream.range(first, first + SIZE).mapToObj(machines::address).toList(),
-                last.shell("etcdctl member list | grep -o '[0-9.]*:2380' | cut -d: -f1 | sort")
-                        .lines()
-                        .toList());
+        List<String> addresses =
+                IntStream.range(first, first + SIZE).mapToObj(machines::address).toList();
+        // A single attempt may meet an election or time out.
+        last.await(
+                "etcdctl member list | grep -o '[0-9.]*:2380' | cut -d: -f1 | sort",
+                listed -> listed.lines().toList().equals(addresses));
         last.await("etcdctl doctor --strict", report -> report.contains("no problems found"));
     }
 
