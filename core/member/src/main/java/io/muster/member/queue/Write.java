@@ -12,9 +12,14 @@ record Write(Command command, int bytes, long arrivalNanos, CompletableFuture<Co
     private static final int SMALL_V2_BYTES = 16 << 10;
     private static final int SMALL_V3_BYTES = 1 << 10;
 
-    /// Its size, or 0 if it is so large that its request counts against a budget of the port until the response.
+    /// Its size, or 0 if its request counts against a budget of the port until the response, as large requests and
+    /// keepalives do.
     int unbudgetedBytes() {
-        return bytes < (isV3() ? SMALL_V3_BYTES : SMALL_V2_BYTES) ? bytes : 0;
+        return bytes < (isV3() ? SMALL_V3_BYTES : SMALL_V2_BYTES) && !renewsLease() ? bytes : 0;
+    }
+
+    boolean renewsLease() {
+        return command instanceof Command.V3(V3Content content) && content.renewsLease();
     }
 
     boolean isV3() {

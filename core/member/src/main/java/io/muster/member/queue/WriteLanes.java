@@ -11,7 +11,7 @@ import java.util.Queue;
 ///
 /// Writes of similar size share a lane, which keeps their order. A lane sends while the window has room, and also while
 /// it has less than an equal share of it. So a write waits only for writes of its own size, no size starves another,
-/// and the log holds little that a small write must wait behind.
+/// and the log holds little that a small write must wait behind. Keepalives have a lane before all others.
 final class WriteLanes {
     // The window grows while it holds writes back, up to what one append request carries. A slow commit resets it,
     // because on a narrow link, more bytes in flight only delay small writes.
@@ -22,9 +22,10 @@ final class WriteLanes {
     // the disks and links busy, which depends on the round trip.
     private static final int SHORT_WINDOW_BYTES = 512 << 10;
     private static final long SHORT_WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
-    // Each further lane is for writes of four times the size; the last one starts at 1 MiB.
+    // The first lane of sizes follows that of keepalives. Each further lane is for writes of four times the size; the
+    // last lane starts at 1 MiB.
     private static final int FIRST_LANE_BYTES = 1 << 10;
-    private static final int LANES = 7;
+    private static final int LANES = 8;
     private static final long UNBUDGETED_BYTES_MAX = HeapShare.QUEUED_WRITES.bytes();
 
     private final Lane[] lanes = new Lane[LANES];
@@ -223,6 +224,6 @@ final class WriteLanes {
 
     private Lane laneOf(Write write) {
         int bits = Integer.SIZE - Integer.numberOfLeadingZeros(write.bytes() / FIRST_LANE_BYTES);
-        return lanes[Math.min((bits + 1) / 2, LANES - 1)];
+        return lanes[write.renewsLease() ? 0 : Math.min(1 + (bits + 1) / 2, LANES - 1)];
     }
 }

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /// The flags of the v3 API.
 ///
-/// @param maxConcurrentStreams per connection
+/// @param maxConcurrentStreams per connection; 0 for a number that follows the heap
 /// @param quotaBytes 0 for none
 /// @param authToken the value of `--auth-token`
 /// @param minLeaseTtl in seconds
@@ -31,7 +31,7 @@ public record V3Settings(
             true,
             3 << 19,
             128,
-            Integer.MAX_VALUE,
+            0,
             new Keepalive(Duration.ofSeconds(5), Duration.ofHours(2), Duration.ofSeconds(20)),
             0,
             new AutoCompaction.Off(),

@@ -13,6 +13,7 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.V3Outcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
@@ -60,6 +61,31 @@ class WriteLanesTest {
         submit(1, SMALL);
 
         assertEquals(SMALL, bytesOf(inFlight.getLast()));
+    }
+
+    @Test
+    void aKeepaliveOvertakesSmallWritesThatFillTheQueue() {
+        assertEquals(
+                RaftFailures.TOO_MANY_REQUESTS, submit(40_000, 900).getLast().getNow(DONE));
+
+        CompletableFuture<CommandOutcome> renewed = queue.submit(new Command.V3(new Keepalive(900)));
+        for (int sent = inFlight.size() + 1; sent > 0; sent--) {
+            commit();
+        }
+
+        assertEquals(DONE, renewed.getNow(RaftFailures.STOPPED));
+    }
+
+    private record Keepalive(int size) implements V3Content {
+        @Override
+        public void copyTo(byte[] target, int offset) {
+            Arrays.fill(target, offset, offset + size, (byte) 0);
+        }
+
+        @Override
+        public boolean renewsLease() {
+            return true;
+        }
     }
 
     @Test
