@@ -21,7 +21,6 @@ final class Calls {
     private static final int PAUSE_SECONDS = 1;
 
     private final Map<AsciiString, Target> targets = new HashMap<>();
-    private final GrpcPort.Limits limits;
     private final Entrance entrance;
     private final Services services;
 
@@ -58,7 +57,6 @@ final class Calls {
     }
 
     Calls(Services services, GrpcPort.Limits limits, Entrance entrance) {
-        this.limits = limits;
         this.entrance = entrance;
         this.services = services;
         // The table checks and logs the routes. This port identifies nobody, so each method checks its own callers.
@@ -89,7 +87,11 @@ final class Calls {
         CallResponse response = input.response();
         CompletableFuture<Void> ended = new CompletableFuture<>();
         GrpcCaller caller = new GrpcCaller(
-                connection, name -> CallHeaders.value(headers, name), new Allowance(limits.responseBytes()), ended);
+                connection,
+                connection.shares,
+                name -> CallHeaders.value(headers, name),
+                new Allowance(input.limits().responseBytes()),
+                ended);
         boolean stream = target.offer() instanceof Services.Streaming;
         switch (entrance.enter(caller, target.name(), stream)) {
             case Entrance.Entry.Rejected rejected -> {
@@ -102,7 +104,7 @@ final class Calls {
                     input.discard();
                     Working working = input.call();
                     if (working != null) {
-                        countUntil(working.served().toCompletableFuture(), input.headerBytes());
+                        countUntil(working.served().toCompletableFuture(), input);
                     }
                     connection.callEnds();
                     admitted.end().accept(outcome);
@@ -117,6 +119,7 @@ final class Calls {
     }
 
     private void serve(Target target, GrpcCaller caller, StreamUsage input, boolean gzip) {
+        GrpcPort.Limits limits = input.limits();
         var decoder = new EncodedRequest.Decoder(gzip, limits.messageBytes());
         switch (target.offer()) {
             case Services.Single<?, ?> single ->
@@ -133,9 +136,10 @@ final class Calls {
     }
 
     // Clients that cancel and retry would otherwise fill the heap with calls that no budget counts.
-    private void countUntil(CompletableFuture<?> served, long headerBytes) {
+    private static void countUntil(CompletableFuture<?> served, StreamUsage input) {
+        GrpcPort.Limits limits = input.limits();
         if (!served.isDone() && !limits.policy().strict()) {
-            long bytes = StreamGuard.CALL_BYTES + headerBytes;
+            long bytes = StreamGuard.CALL_BYTES + input.headerBytes();
             limits.callBytes().force(bytes);
             var _ = served.whenComplete((_, _) -> limits.callBytes().leave(bytes));
         }

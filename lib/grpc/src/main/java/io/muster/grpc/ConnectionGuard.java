@@ -7,6 +7,7 @@ import io.muster.common.admission.ProgressCheck.Sample;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 /// socket. [StreamGuard] does the same for its streams. For the connection's thread.
 final class ConnectionGuard implements AutoCloseable {
     private final Channel channel;
+    private final Http2Connection connection;
     private final GrpcPort.Limits limits;
     private final PingRules pings;
     private final GracefulClose graceful;
@@ -30,6 +32,7 @@ final class ConnectionGuard implements AutoCloseable {
         this.channel = channel;
         this.limits = limits;
         Http2ConnectionHandler handler = Http2Codec.newHandler(limits);
+        this.connection = handler.connection();
         ChannelHandlerContext http2 = channel.pipeline().addLast(handler).context(handler);
         StreamWriter writer = new StreamWriter(http2);
         this.pings = PingRules.install(http2, limits.policy(), writer, this::disconnect);
@@ -46,7 +49,10 @@ final class ConnectionGuard implements AutoCloseable {
         graceful.begin();
     }
 
-    void received(ByteBuf bytes) {
+    /// @param writing whether the socket has accepted only a part of the last write
+    void received(ByteBuf bytes, boolean writing) {
+        // Netty closes a stream after the whole write, but the client may have read its end and opened the next.
+        connection.remote().maxActiveStreams(Math.clamp(limits.calls() * (writing ? 2L : 1L), 1, Integer.MAX_VALUE));
         frames.scan(bytes);
         pings.received();
     }

@@ -280,7 +280,7 @@ final class EndPointChannel extends AbstractChannel {
     }
 
     private void deliver(ByteBuf input) {
-        guard().received(input);
+        guard().received(input, writes);
         pipeline().fireChannelRead(input);
     }
 

@@ -1,5 +1,6 @@
 package io.muster.grpc;
 
+import io.muster.common.admission.ConnectionShares;
 import io.muster.common.net.RequestStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,7 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
     private static final byte[] READ_AS_HEAD = "PRI * HTTP/2.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     final LingeringClose lingering;
+    final ConnectionShares shares;
 
     private final boolean strict;
     private final Acceptor acceptor;
@@ -44,6 +46,8 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
             LingeringClose lingering) {
         super(endPoint, executor);
         this.lingering = lingering;
+        // A strict port limits each client address by itself.
+        this.shares = strict ? ConnectionShares.NONE : requests.shares();
         this.strict = strict;
         this.acceptor = acceptor;
         this.requests = requests;

@@ -1,6 +1,7 @@
 package io.muster.grpc;
 
 import io.muster.common.admission.Budget;
+import io.muster.common.admission.ConnectionShares;
 import io.muster.common.admission.RequestStages;
 import io.muster.common.admission.Reservation;
 import io.muster.common.net.RequestStream;
@@ -33,7 +34,7 @@ public final class GrpcPort implements AutoCloseable {
     ///
     /// @param headerBytes the largest head of a call
     /// @param messageBytes the largest message of a client
-    /// @param calls the most calls at once on one connection
+    /// @param calls the most calls at once on one connection; 0 for half of the calls that `callBytes` holds
     /// @param callBytes the budget for the fixed cost of open calls
     /// @param bodyBytes the budget for input on the heap that has no memory of `requests`
     /// @param requests the memory of messages until they are served
@@ -50,7 +51,27 @@ public final class GrpcPort implements AutoCloseable {
             Budget responseBytes,
             Duration timeout,
             Runnable onTimeout,
-            ClientPolicy policy) {}
+            ClientPolicy policy) {
+        public Limits {
+            // Clients keep further calls back by themselves, so a burst is served instead of being rejected.
+            calls = calls > 0 ? calls : Math.clamp(callBytes.most() / StreamGuard.CALL_BYTES / 2, 1, Integer.MAX_VALUE);
+        }
+
+        /// These limits as they apply to one connection.
+        Limits within(ConnectionShares shares) {
+            return new Limits(
+                    headerBytes,
+                    messageBytes,
+                    calls,
+                    shares.of(callBytes),
+                    shares.of(bodyBytes),
+                    requests,
+                    shares.of(responseBytes),
+                    timeout,
+                    onTimeout,
+                    policy);
+        }
+    }
 
     /// @param services called at the first gRPC call, so that other requests over HTTP/2 start no service
     /// @param entrance what every call passes first

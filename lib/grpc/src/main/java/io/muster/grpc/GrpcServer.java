@@ -29,7 +29,8 @@ final class GrpcServer {
     ///
     /// @param first what the client has sent already
     void accept(GrpcConnection connection, byte[] first) {
-        var channel = new EndPointChannel(connection, first, opened -> new ConnectionGuard(opened, limits, calls));
+        GrpcPort.Limits own = limits.within(connection.shares);
+        var channel = new EndPointChannel(connection, first, opened -> new ConnectionGuard(opened, own, calls));
         var _ = loops.register(channel).addListener(registered -> {
             channels.add(channel);
             var _ = channel.closeFuture().addListener(_ -> channels.remove(channel));

@@ -30,7 +30,7 @@ final class Http2Codec extends AbstractHttp2ConnectionHandlerBuilder<Http2Connec
     static Http2ConnectionHandler newHandler(GrpcPort.Limits limits) {
         int resets = limits.policy().strict() ? RESETS_MAX : 0;
         return new Http2Codec(limits)
-                .connection(newConnection(limits.calls()))
+                .connection(newConnection())
                 .initialSettings(new Http2Settings()
                         .initialWindowSize(ReceiveWindows.STREAM_BYTES)
                         .maxConcurrentStreams(limits.calls())
@@ -66,10 +66,8 @@ final class Http2Codec extends AbstractHttp2ConnectionHandlerBuilder<Http2Connec
                 isValidateHeaders());
     }
 
-    private static Http2Connection newConnection(int streams) {
+    private static Http2Connection newConnection() {
         Http2Connection connection = new DefaultHttp2Connection(true);
-        // Also before the client has acknowledged the settings.
-        connection.remote().maxActiveStreams(streams);
         UniformStreamByteDistributor turns = new UniformStreamByteDistributor(connection);
         turns.minAllocationChunk(TURN_BYTES);
         connection.remote().flowController(new DefaultHttp2RemoteFlowController(connection, turns));

@@ -53,6 +53,9 @@ final class MessageIntake implements AutoCloseable {
 
     /// The HTTP/2 stream of the call.
     interface Transport {
+        /// The same object for all calls of a connection.
+        Object connection();
+
         /// Runs a task on the connection's thread, and then flushes. For any thread.
         void schedule(Runnable task);
 
@@ -180,7 +183,7 @@ final class MessageIntake implements AutoCloseable {
     <Q extends MessageLite> CompletionStage<Boolean> serve(
             EncodedRequest<Q> encoded, Function<Q, CompletionStage<?>> server, Consumer<Refusal> refuse) {
         releaseArrival();
-        RequestMemory.Claim held = claim == null ? memory.heap().claim() : claim;
+        RequestMemory.Claim held = claim == null ? memory.heap().claim(transport.connection()) : claim;
         claim = held;
         CompletableFuture<Boolean> served = new CompletableFuture<>();
         whenResized(held.resize(encoded.heapBytes()), shortage -> {
@@ -257,7 +260,7 @@ final class MessageIntake implements AutoCloseable {
     }
 
     private void reserve(Declared message) {
-        Arrival next = new Arrival(message, memory.arrival().claim());
+        Arrival next = new Arrival(message, memory.arrival().claim(transport.connection()));
         arrival = next;
         whenGranted(memory.reserve(next.claim, message.length()), () -> {
             next.stage = Stage.ARRIVING;
@@ -290,7 +293,7 @@ final class MessageIntake implements AutoCloseable {
             admit(); // the transport reports the truncated message
             return;
         }
-        claim = memory.heap().claim();
+        claim = memory.heap().claim(transport.connection());
         whenGranted(
                 message.compressed()
                         ? claim.resizeForAtMost(Math.min(messageBytes, message.length() * INFLATION_MAX))

@@ -55,6 +55,16 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
         this.messages = intake.messages();
     }
 
+    /// The limits of the stream's connection.
+    GrpcPort.Limits limits() {
+        return limits;
+    }
+
+    @Override
+    public Object connection() {
+        return connection;
+    }
+
     MessageIntake intake() {
         return intake;
     }

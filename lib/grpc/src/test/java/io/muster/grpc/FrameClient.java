@@ -15,6 +15,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
@@ -44,6 +45,7 @@ final class FrameClient implements AutoCloseable {
     private final Map<Integer, Http2Headers> trailers = new HashMap<>();
     private final Queue<GoAway> goAways = new ArrayDeque<>();
     private final Queue<byte[]> pings = new ArrayDeque<>();
+    private long announcedStreams;
     private long dataBytes;
     private int lastStream = -1;
 
@@ -164,6 +166,15 @@ final class FrameClient implements AutoCloseable {
         }
     }
 
+    /// Sends what is queued, and reads until the server has announced its limit of concurrent streams.
+    long announcedStreams() throws IOException, Http2Exception {
+        flush();
+        while (announcedStreams == 0) {
+            read();
+        }
+        return announcedStreams;
+    }
+
     boolean isReset(int stream) {
         return resets.containsKey(stream);
     }
@@ -179,6 +190,12 @@ final class FrameClient implements AutoCloseable {
             resets.putIfAbsent(stream, Http2Error.valueOf(payload.readInt()));
         } else if ((byte) lengthAndType == DATA) {
             dataBytes += payload.readableBytes();
+        } else if ((byte) lengthAndType == SETTINGS) {
+            while (payload.isReadable()) {
+                boolean streams = payload.readChar() == Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS;
+                long value = payload.readUnsignedInt();
+                announcedStreams = streams ? value : announcedStreams;
+            }
         } else if ((byte) lengthAndType == Http2FrameTypes.GO_AWAY) {
             goAways.add(
                     new GoAway(payload.readInt(), Http2Error.valueOf(payload.readInt()), payload.toString(US_ASCII)));

@@ -15,6 +15,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -337,6 +338,57 @@ class GrpcLimitsTest {
             assertEquals("RESOURCE_EXHAUSTED", client.outcome(last));
             assertEquals("OK", echo(client, 1));
         });
+    }
+
+    @Test
+    void halfOfTheCallsAreAnnouncedUnlessTheLimitIsSet() throws Exception {
+        try (TestPort port = new TestPort(40L * StreamGuard.CALL_BYTES, LONG, null, LENIENT, 0);
+                FrameClient client = new FrameClient(port.address())) {
+            assertEquals(20, client.announcedStreams());
+            for (int call = 0; call < 19; call++) {
+                var _ = client.open(STREAM);
+            }
+            assertEquals("OK", echo(client, 1));
+
+            var _ = client.open(STREAM);
+            assertEquals("REFUSED_STREAM", client.outcome(client.open(ECHO)));
+        }
+        run(LONG, LENIENT, (_, client) -> assertEquals(1000, client.announcedStreams()));
+    }
+
+    @Test
+    void aConnectionThatTakesAllItCanLeavesStreamsForOthers() throws Exception {
+        run(LONG, LENIENT, (port, greedy) -> {
+            int last = 0;
+            for (int call = 0; call < 50; call++) {
+                last = greedy.open(call % 2 == 0 ? ECHO : STREAM);
+            }
+            assertEquals("UNAVAILABLE", greedy.outcome(last));
+
+            try (FrameClient other = new FrameClient(port.address())) {
+                int stream = other.open(STREAM);
+                assertEquals("OK", echo(other, 1));
+                assertFalse(other.isReset(stream));
+            }
+        });
+    }
+
+    @Test
+    void aStreamWhoseEndMayHaveLeftTheSocketDoesNotCountAgainstTheLimit() throws Exception {
+        try (TestPort port = new TestPort(64 << 20, LONG, null, LENIENT, 1);
+                FrameClient client = new FrameClient(port.address())) {
+            byte[] window = ByteBuffer.allocate(4).putInt(1 << 30).array();
+            client.frame(Http2FrameTypes.WINDOW_UPDATE, 0, 0, window);
+            client.frame(Http2FrameTypes.WINDOW_UPDATE, 0, client.open(STREAM), window);
+            client.flush();
+            port.nextStream().responses().send(FrameClient.value(8 << 20));
+            TestPort.await("a full socket", port::waitsForSocket);
+
+            client.data(client.open(STREAM), message(7), false);
+            client.flush();
+
+            assertEquals(7, port.nextStream().next().getValue().size());
+        }
     }
 
     @Test

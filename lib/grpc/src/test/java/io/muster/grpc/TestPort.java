@@ -86,6 +86,17 @@ final class TestPort implements AutoCloseable {
 
     TestPort(long budgetBytes, Duration timeout, TestAuthority.@Nullable Identity identity, ClientPolicy policy)
             throws Exception {
+        this(budgetBytes, timeout, identity, policy, 1000);
+    }
+
+    /// @param calls see [GrpcPort.Limits#calls]
+    TestPort(
+            long budgetBytes,
+            Duration timeout,
+            TestAuthority.@Nullable Identity identity,
+            ClientPolicy policy,
+            int calls)
+            throws Exception {
         Budget responseBytes = new Budget("responses", budgetBytes);
         Budget bodyBytes = new Budget("bodies", budgetBytes);
         arrivingBytes = new Budget("arrivals", 4 * budgetBytes);
@@ -93,7 +104,7 @@ final class TestPort implements AutoCloseable {
         limits = new GrpcPort.Limits(
                 8 << 10,
                 1 << 20,
-                1000,
+                calls,
                 new Budget("calls", budgetBytes),
                 bodyBytes,
                 policy.strict()

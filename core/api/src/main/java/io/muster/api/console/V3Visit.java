@@ -5,6 +5,7 @@ import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.port.RemoteClient;
 import io.muster.api.v3.port.V3Port;
 import io.muster.common.admission.Allowance;
+import io.muster.common.admission.ConnectionShares;
 import io.muster.mvcc.Inspector;
 import io.muster.mvcc.api.Result;
 import io.muster.traffic.Sender;
@@ -35,12 +36,13 @@ record V3Visit(V3Port port, EndPoint endPoint, Sender sender, String user, Strin
 
     private <A> Result<A> await(Function<RemoteClient, CompletableFuture<Result<A>>> call) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        try (Allowance memory = port.responseMemory()) {
+        try (Allowance memory = port.responseMemory(ConnectionShares.NONE)) {
             return call.apply(new RemoteClient(
                             endPoint,
                             sender,
                             true,
                             name -> name.equals("token") ? token : null,
+                            ConnectionShares.NONE,
                             memory,
                             port.throttle(),
                             ended))

@@ -1,9 +1,10 @@
 package io.muster.api.keys;
 
 import io.muster.api.Dialect;
+import io.muster.common.admission.Budget;
 import io.muster.common.admission.Reservation;
-import io.muster.http.server.PortUsage;
 import io.muster.keyspace.Event;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -23,7 +24,8 @@ final class EventRelay {
 
     private final WatchResponse watch;
     private final Dialect dialect;
-    private final PortUsage usage;
+    private final Budget responseBytes;
+    private final Duration timeout;
     private final Semaphore sent = new Semaphore(0);
     private volatile boolean closed;
 
@@ -32,10 +34,11 @@ final class EventRelay {
     private long waiting;
     private boolean last;
 
-    EventRelay(WatchResponse watch, Dialect dialect, PortUsage usage) {
+    EventRelay(WatchResponse watch, Dialect dialect, Budget responseBytes, Duration timeout) {
         this.watch = watch;
         this.dialect = dialect;
-        this.usage = usage;
+        this.responseBytes = responseBytes;
+        this.timeout = timeout;
     }
 
     synchronized boolean isBusy() {
@@ -77,9 +80,9 @@ final class EventRelay {
     }
 
     private void run() {
-        try (Reservation memory = usage.responseBytes.reserve()) {
-            if (!memory.growWithin(LargeResponse.SENDING_BYTES, usage.patience())) {
-                watch.hangUp(usage.responseBytes.refusal());
+        try (Reservation memory = responseBytes.reserve()) {
+            if (!memory.growWithin(LargeResponse.SENDING_BYTES, timeout)) {
+                watch.hangUp(responseBytes.refusal());
                 return;
             }
             for (Event event = first(); event != null; event = next()) {

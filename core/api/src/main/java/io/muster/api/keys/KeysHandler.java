@@ -3,6 +3,7 @@ package io.muster.api.keys;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.api.Dialect;
 import io.muster.api.clients.RequestTrail;
+import io.muster.common.admission.Budget;
 import io.muster.consensus.RaftStatus;
 import io.muster.http.server.ClientConnector;
 import io.muster.http.server.Exchange;
@@ -170,14 +171,15 @@ public final class KeysHandler implements AutoCloseable {
             }
             case KeyRequest.Write write -> {
                 var received = meters.received(method, asked);
-                if (!usage.pendingWrites.enter()) {
+                Budget pending = PortUsage.sharesOf(request).of(usage.pendingWrites);
+                if (!pending.enter()) {
                     received.refused();
                     usage.pendingWrites.refuse(response, callback);
                     return;
                 }
                 ResponseWriter.Answer answer = write.quiet() ? answers::quietOutcome : answers::outcome;
                 CompletableFuture<Outcome> outcome = trail.submit(writes, write.command());
-                var _ = outcome.whenComplete((_, _) -> usage.pendingWrites.leave());
+                var _ = outcome.whenComplete((_, _) -> pending.leave());
                 answerWith(outcome, answer, received, request, response, callback);
             }
             case KeyRequest.Follow follow -> {
@@ -257,7 +259,8 @@ public final class KeysHandler implements AutoCloseable {
             Request request,
             Response response,
             Callback callback) {
-        if (!usage.watches.enter()) {
+        Budget watches = PortUsage.sharesOf(request).of(usage.watches);
+        if (!watches.enter()) {
             received.refused();
             usage.watches.refuse(response, callback);
             return;
@@ -265,7 +268,7 @@ public final class KeysHandler implements AutoCloseable {
         WatchResponse held = new WatchResponse(request, response, callback, fanout.lane(), follow.stream(), usage);
         switch (keyspace.watch(follow, held)) {
             case Watch.Refused refused -> {
-                usage.watches.leave();
+                watches.leave();
                 received.answered(refused.failure());
                 answers.outcome(refused.failure(), response, callback);
             }

@@ -43,7 +43,9 @@ public final class LargeResponse {
             Event event, Dialect dialect, PortUsage usage, HeldValues values, Response response, Callback callback) {
         usage.transfers.add(response.getRequest());
         Thread.startVirtualThread(() -> {
-            Reservation memory = usage.responseBytes.reserve();
+            Reservation memory = PortUsage.sharesOf(response.getRequest())
+                    .of(usage.responseBytes)
+                    .reserve();
             EndPoint client = response.getRequest()
                     .getConnectionMetaData()
                     .getConnection()

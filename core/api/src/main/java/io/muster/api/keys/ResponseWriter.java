@@ -1,6 +1,7 @@
 package io.muster.api.keys;
 
 import io.muster.api.Dialect;
+import io.muster.common.admission.Budget;
 import io.muster.consensus.RaftStatus;
 import io.muster.http.server.PortUsage;
 import io.muster.keyspace.Event;
@@ -73,8 +74,11 @@ final class ResponseWriter {
         int size = body.length;
         if (size <= LargeResponse.UNCOUNTED_BYTES) {
             response.write(true, ByteBuffer.wrap(body), callback);
-        } else if (usage.responseBytes.enter(size)) {
-            response.write(true, ByteBuffer.wrap(body), Callback.from(callback, () -> usage.responseBytes.leave(size)));
+            return;
+        }
+        Budget memory = PortUsage.sharesOf(response.getRequest()).of(usage.responseBytes);
+        if (memory.enter(size)) {
+            response.write(true, ByteBuffer.wrap(body), Callback.from(callback, () -> memory.leave(size)));
         } else {
             writeWithoutRoom(outcome, response, callback);
         }

@@ -1,6 +1,8 @@
 package io.muster.api.keys;
 
 import io.muster.api.Dialect;
+import io.muster.common.admission.Budget;
+import io.muster.common.admission.ConnectionShares;
 import io.muster.http.server.ClientDisconnect;
 import io.muster.http.server.LineWriter;
 import io.muster.http.server.PortUsage;
@@ -27,6 +29,7 @@ final class WatchResponse implements Watch.Listener {
     private final LineWriter writer;
 
     private final PortUsage usage;
+    private final Budget responseBytes;
     private volatile boolean eventSent;
     private volatile @Nullable EventRelay relay;
 
@@ -42,7 +45,9 @@ final class WatchResponse implements Watch.Listener {
     /// @param usage whose `watches` this has entered, and leaves when it ends
     WatchResponse(
             Request request, Response response, Callback callback, FanoutLane lane, boolean stream, PortUsage usage) {
+        ConnectionShares shares = PortUsage.sharesOf(request);
         this.usage = usage;
+        this.responseBytes = shares.of(usage.responseBytes);
         this.request = request;
         this.lane = lane;
         this.stream = stream;
@@ -55,7 +60,7 @@ final class WatchResponse implements Watch.Listener {
             @Override
             protected void onEnd(@Nullable Throwable cause) {
                 leave();
-                usage.watches.leave();
+                shares.of(usage.watches).leave();
                 end();
                 if (cause == null) {
                     callback.succeeded();
@@ -142,7 +147,7 @@ final class WatchResponse implements Watch.Listener {
             if (ended) {
                 return;
             }
-            through = through == null ? new EventRelay(this, dialect, usage) : through;
+            through = through == null ? new EventRelay(this, dialect, responseBytes, usage.patience()) : through;
             relay = through;
         }
         if (admitsBacklog(through.add(event)) && !stream) {
@@ -178,7 +183,7 @@ final class WatchResponse implements Watch.Listener {
         if (ended || bytes <= counted) {
             return true;
         }
-        boolean room = usage.responseBytes.enter(bytes - counted);
+        boolean room = responseBytes.enter(bytes - counted);
         if (room) {
             counted = bytes;
         }
@@ -186,7 +191,7 @@ final class WatchResponse implements Watch.Listener {
     }
 
     private synchronized void releaseBacklog() {
-        usage.responseBytes.leave(counted);
+        responseBytes.leave(counted);
         counted = 0;
     }
 

@@ -32,6 +32,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The routes of the client port for a client that offers both protocols in ALPN.
 @Tag("integration")
@@ -164,6 +167,30 @@ class Http2RoutesTest {
             Eventually.await("the end of both watches", () -> send(request(port.uri("/metrics")))
                     .body()
                     .contains("muster_limit_used{limit=\"watches\"} 0\n"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--max-connections=12", "--max-watches=12"})
+    void theWatchesOfOneConnectionLeaveRoomForAnother(String limit) throws Exception {
+        try (ScriptedPort port = new ScriptedPort(tls, limit)) {
+            HttpRequest watch =
+                    request(port.uri("/v2/keys/a?wait=true&stream=true")).build();
+            List<HttpResponse<InputStream>> open = new ArrayList<>();
+            do {
+                open.add(client.send(watch, BodyHandlers.ofInputStream()));
+            } while (open.getLast().statusCode() == 200);
+            assertEquals(503, open.getLast().statusCode());
+            assertTrue(open.size() > 8, open.size() + " watches");
+
+            HttpClient other =
+                    HttpClient.newBuilder().sslContext(client.sslContext()).build();
+            try {
+                assertEquals(
+                        200, other.send(watch, BodyHandlers.ofInputStream()).statusCode());
+            } finally {
+                other.shutdownNow();
+            }
         }
     }
 

@@ -37,10 +37,12 @@ class V3FlagsTest {
 
     @Test
     void acceptsEtcdsLargestAndNegativeValues() throws Exception {
-        V3Settings settings =
-                settings("--max-concurrent-streams=4294967295", "--quota-backend-bytes=-1", "--bcrypt-cost=99");
+        V3Settings settings = settings("--max-concurrent-streams=0", "--quota-backend-bytes=-1", "--bcrypt-cost=99");
 
         assertEquals(V3Settings.DEFAULT, settings);
+        assertEquals(
+                Integer.MAX_VALUE,
+                settings("--max-concurrent-streams=4294967295").maxConcurrentStreams());
         assertEquals(8L << 30, settings("--quota-backend-bytes=8589934592").quotaBytes());
     }
 

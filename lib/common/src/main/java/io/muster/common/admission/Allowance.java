@@ -38,7 +38,7 @@ public final class Allowance implements AutoCloseable {
     /// Whether [#growIfPlenty] would succeed now.
     public synchronized boolean hasPlentyFor(long bytes) {
         long more = counted(held + bytes) - counted(held);
-        return more == 0 || budget.used() + more <= budget.most() / 8 * 5;
+        return more == 0 || budget.used() + more + budget.keptForOthers(counted(held)) <= budget.most() / 8 * 5;
     }
 
     /// Grows to at least this size.

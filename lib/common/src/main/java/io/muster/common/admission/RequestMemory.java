@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A request gets its whole declared size at once, so partial requests cannot block each other. Small and large
 /// requests have separate queues, and each kind leaves a part of the budget to the other. When a queue stands still,
-/// clients that hold memory and hardly send lose it.
+/// clients that hold memory and hardly send lose it. The connections in a queue take turns.
 ///
 /// If single requests may exceed the budget, they take turns, and small ones keep their part beside them.
 public final class RequestMemory {
@@ -47,7 +47,7 @@ public final class RequestMemory {
     private boolean ticking;
 
     private static final class Lane {
-        final SequencedSet<Claim> waiting = new LinkedHashSet<>();
+        final RoundRobinQueue<Claim> waiting = new RoundRobinQueue<>(claim -> claim.connection);
         final SequencedSet<Claim> arriving = new LinkedHashSet<>();
         long held;
         long movedTick;
@@ -78,6 +78,8 @@ public final class RequestMemory {
 
     /// The memory of one request.
     public final class Claim implements AutoCloseable {
+        private final Object connection;
+
         // Small requests never take the lock.
         private volatile boolean counted;
         private volatile boolean closed;
@@ -90,6 +92,10 @@ public final class RequestMemory {
         private Consumer<Shortage> onSlow = _ -> {};
         private long progressBytes;
         private long progressTick;
+
+        private Claim(Object connection) {
+            this.connection = connection;
+        }
 
         /// Changes to this size, and completes on any thread once it has. One change at a time.
         public CompletableFuture<Optional<Shortage>> resize(long bytes) {
@@ -211,9 +217,16 @@ public final class RequestMemory {
         }
     }
 
-    /// An empty claim.
+    /// An empty claim of a request that is alone on its connection.
     public Claim claim() {
-        return new Claim();
+        return new Claim(new Object());
+    }
+
+    /// An empty claim.
+    ///
+    /// @param connection the same object for all requests of a client connection
+    public Claim claim(Object connection) {
+        return new Claim(connection);
     }
 
     /// Whether requests wait. Otherwise they are rejected at once.
@@ -257,7 +270,7 @@ public final class RequestMemory {
             if (!(claim.held > 0 ? grow(claim) : admit(claim))) {
                 return;
             }
-            queue.waiting.remove(claim);
+            queue.waiting.served(claim);
             queue.movedTick = ticks;
             claim.granted(after);
         }
@@ -327,16 +340,22 @@ public final class RequestMemory {
         for (Lane queue : List.of(growing, large, small)) {
             long standing = queue.waiting.isEmpty() ? 0 : ticks - queue.movedTick;
             stuck |= standing >= SLOW_TICKS;
-            while (standing >= patienceTicks
-                    && !queue.waiting.isEmpty()
-                    && ticks - queue.waiting.getFirst().waitTick >= patienceTicks) {
-                budget.countRefusal();
-                queue.waiting.getFirst().dequeue(after);
+            if (standing >= patienceTicks) {
+                rejectOverdue(queue, after);
             }
         }
         if (stuck) {
             endSlow(large, after);
             endSlow(small, after);
+        }
+    }
+
+    private void rejectOverdue(Lane queue, List<Runnable> after) {
+        for (Claim claim : queue.waiting.toList()) {
+            if (ticks - claim.waitTick >= patienceTicks) {
+                budget.countRefusal();
+                claim.dequeue(after);
+            }
         }
     }
 

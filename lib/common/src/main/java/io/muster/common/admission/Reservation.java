@@ -24,7 +24,7 @@ public final class Reservation implements AutoCloseable {
 
     /// Takes more units if at least `spare` remain for others.
     public synchronized boolean grow(long units, long spare) {
-        if (closed || !budget.enter(units, spare)) {
+        if (closed || !budget.enter(units, spare, held)) {
             return false;
         }
         held += units;
@@ -35,7 +35,7 @@ public final class Reservation implements AutoCloseable {
     public boolean growWithin(long units, Duration timeout) throws InterruptedException {
         long start = System.nanoTime();
         while (System.nanoTime() - start < timeout.toNanos()) {
-            if (budget.used() + units <= budget.most() && grow(units)) {
+            if (fits(units) && grow(units)) {
                 return true;
             }
             if (isClosed()) {
@@ -44,6 +44,10 @@ public final class Reservation implements AutoCloseable {
             Thread.sleep(PAUSE);
         }
         return grow(units);
+    }
+
+    private synchronized boolean fits(long units) {
+        return budget.used() + units + budget.keptForOthers(held) <= budget.most();
     }
 
     private synchronized boolean isClosed() {

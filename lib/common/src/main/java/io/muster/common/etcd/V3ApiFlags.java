@@ -38,7 +38,7 @@ final class V3ApiFlags {
                         "max-concurrent-streams",
                         COUNT,
                         "0",
-                        "maximum gRPC calls per connection; 0 means only memory limits them"),
+                        "maximum gRPC calls per connection; 0 means half of the calls that the heap has room for"),
                 obeyed("grpc-keepalive-min-time", INTERVAL, "5s", "shortest interval at which gRPC clients may ping"),
                 obeyed(
                         "grpc-keepalive-interval",

@@ -1,5 +1,6 @@
 package io.muster.common.net;
 
+import io.muster.common.admission.ConnectionShares;
 import java.util.List;
 
 /// An HTTP/2 stream that carries an ordinary request instead of a gRPC call. It connects the module that reads the
@@ -44,6 +45,11 @@ public interface RequestStream {
         };
 
         Receiver open(Head head, RequestStream stream);
+
+        /// The shares of the connection, against which its gRPC calls count too. Called once.
+        default ConnectionShares shares() {
+            return ConnectionShares.create();
+        }
 
         /// Whether gRPC calls are ordinary requests too, because the address serves no gRPC.
         default boolean takesGrpc() {

@@ -149,6 +149,24 @@ class RequestMemoryTest {
     }
 
     @Test
+    void connectionsTakeTurns() {
+        Object busy = new Object();
+        List<Request> flood = Stream.generate(() -> memory.claim(busy))
+                .map(claim -> new Request(claim, claim.resize(3 * MB)))
+                .limit(100)
+                .toList();
+        Request other = request(3 * MB);
+
+        flood.get(0).claim().close();
+        assertTrue(flood.get(2).isGranted());
+        flood.get(1).claim().close();
+        assertTrue(other.isGranted());
+        other.claim().close();
+        assertTrue(flood.get(3).isGranted());
+        assertEquals(96, memory.waiting());
+    }
+
+    @Test
     void withoutPatienceNothingWaits() {
         RequestMemory strict = new RequestMemory(budget, 4, budget.most(), Duration.ZERO);
         assertEquals(Optional.empty(), strict.claim().resize(5 * MB).join());

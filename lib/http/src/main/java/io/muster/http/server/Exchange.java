@@ -221,7 +221,7 @@ public final class Exchange implements Consumer<@Nullable Object> {
 
     /// An empty claim that lasts at most until the response has been sent. Only the newest one may wait.
     RequestMemory.Claim newClaim(RequestMemory stage) {
-        RequestMemory.Claim fresh = stage.claim();
+        RequestMemory.Claim fresh = stage.claim(endPoint() instanceof StreamEndPoint part ? part.carrier() : this);
         Request.addCompletionListener(request, _ -> fresh.close());
         if (endPoint() instanceof StreamEndPoint stream) {
             stream.onStop(fresh::stopWaiting);
@@ -284,14 +284,21 @@ public final class Exchange implements Consumer<@Nullable Object> {
 
     /// The budget that this request's body counts against.
     Budget bodyBudget() {
-        return switch (route().audience()) {
-            case KEY_USERS, ANYONE_IDENTIFIED ->
-                port.routes.gatekeeper.isAdmin(this) || handler().mayWrite(this)
-                        ? usage().bodyBytes
-                        : usage().unauthorizedBodyBytes;
-            case V3_USERS -> usage().v3BodyBytes;
-            case ANYONE, TOKEN_HOLDERS, UPSTREAM_USERS, SECRET_HOLDERS, ADMIN -> usage().bodyBytes;
-        };
+        Budget budget =
+                switch (route().audience()) {
+                    case KEY_USERS, ANYONE_IDENTIFIED ->
+                        port.routes.gatekeeper.isAdmin(this) || handler().mayWrite(this)
+                                ? usage().bodyBytes
+                                : usage().unauthorizedBodyBytes;
+                    case V3_USERS -> usage().v3BodyBytes;
+                    case ANYONE, TOKEN_HOLDERS, UPSTREAM_USERS, SECRET_HOLDERS, ADMIN -> usage().bodyBytes;
+                };
+        return shareOf(budget);
+    }
+
+    /// A budget of the port as this request's connection may use it.
+    Budget shareOf(Budget budget) {
+        return PortUsage.sharesOf(request).of(budget);
     }
 
     /// Keeps the memory of a body until the response has been sent, or until [#dropBody].

@@ -1,5 +1,6 @@
 package io.muster.http.server;
 
+import io.muster.common.admission.ConnectionShares;
 import io.muster.common.net.RequestStream;
 import java.util.concurrent.atomic.AtomicReference;
 import org.eclipse.jetty.io.Connection;
@@ -18,6 +19,7 @@ final class Http2Requests implements RequestStream.Server {
     final ClientConnector connector;
     final EndPoint endPoint;
     final PortUsage usage;
+    final ConnectionShares shares = ConnectionShares.create();
 
     private final Attributes attributes = new Attributes.Mapped();
     private final AtomicReference<@Nullable StreamEndPoint> inPlace = new AtomicReference<>();
@@ -26,6 +28,11 @@ final class Http2Requests implements RequestStream.Server {
         this.connector = connector;
         this.endPoint = endPoint;
         this.usage = usage;
+    }
+
+    @Override
+    public ConnectionShares shares() {
+        return shares;
     }
 
     @Override

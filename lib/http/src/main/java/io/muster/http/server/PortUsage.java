@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.common.admission.Body;
+import io.muster.common.admission.ConnectionShares;
 import io.muster.common.admission.MemoryPool;
 import io.muster.common.admission.RequestMemory;
 import io.muster.common.admission.RequestStages;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -158,6 +160,15 @@ public final class PortUsage {
                 MemoryPool.unlimited(),
                 new CompositeMeterRegistry(),
                 new RecentConnections(connections));
+    }
+
+    /// The shares of the client connection that carries a request.
+    public static ConnectionShares sharesOf(Request request) {
+        return sharesOf(request.getConnectionMetaData().getConnection().getEndPoint());
+    }
+
+    static ConnectionShares sharesOf(EndPoint endPoint) {
+        return endPoint instanceof StreamEndPoint stream ? stream.carrier().shares : ConnectionShares.NONE;
     }
 
     /// Responds to a request on a surplus connection, which is then closed.

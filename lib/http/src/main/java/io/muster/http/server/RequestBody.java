@@ -118,7 +118,7 @@ public final class RequestBody implements Runnable {
         arrival = wanted;
         long length = complete ? received : request.getLength();
         var turn = length < 0 ? wanted.resizeForAtMost(maxBytes) : stages.reserve(wanted, length);
-        Allowance early = new Allowance(usage.waitingBytes);
+        Allowance early = new Allowance(exchange.shareOf(usage.waitingBytes));
         if (!turn.isDone() && !early.grow(received)) {
             giveUp(new Shortage(early.refusal(), true));
             return;

@@ -54,8 +54,8 @@ final class StreamEndPoint extends AbstractEndPoint
         this.carrier = carrier;
         this.stream = stream;
         this.response = new ResponseDecoder(stream, this::sendBody, headOnly);
-        this.inputMemory = new Allowance(carrier.usage.waitingBytes);
-        this.outputMemory = new Allowance(carrier.usage.responseBytes);
+        this.inputMemory = new Allowance(carrier.shares.of(carrier.usage.waitingBytes));
+        this.outputMemory = new Allowance(carrier.shares.of(carrier.usage.responseBytes));
         outputMemory.leaveSpare();
     }
 

@@ -1,5 +1,7 @@
 package io.muster.http.server;
 
+import io.muster.common.admission.Budget;
+import io.muster.common.admission.ConnectionShares;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
@@ -49,6 +51,7 @@ sealed class VerbatimConnection extends HttpConnection permits Http2Requests.Str
 
     private final PortUsage usage;
 
+    private final Budget places;
     private final HeadMemory head;
 
     // Set before anything is read. Another connection's thread may release it.
@@ -58,7 +61,9 @@ sealed class VerbatimConnection extends HttpConnection permits Http2Requests.Str
     VerbatimConnection(HttpConfiguration configuration, Connector connector, EndPoint endPoint, PortUsage usage) {
         super(configuration, connector, endPoint);
         this.usage = usage;
-        this.head = new HeadMemory(usage.headBytes, usage.connections.used());
+        ConnectionShares shares = PortUsage.sharesOf(endPoint);
+        this.places = shares.of(usage.connections);
+        this.head = new HeadMemory(shares.of(usage.headBytes), usage.connections.used());
     }
 
     /// The HTTP connection on an end point, with or without TLS; null when there is none yet.
@@ -104,7 +109,7 @@ sealed class VerbatimConnection extends HttpConnection permits Http2Requests.Str
         }
         if (!counted().equals(this)) {
             place.set(Place.NONE);
-        } else if (usage.connections.enter()) {
+        } else if (places.enter()) {
             place.set(Place.TAKEN);
         } else if (usage.beginSurplus()) {
             place.set(Place.SURPLUS);
@@ -129,7 +134,7 @@ sealed class VerbatimConnection extends HttpConnection permits Http2Requests.Str
     private void releasePlace() {
         switch (place.getAndSet(Place.NONE)) {
             case NONE -> {}
-            case TAKEN -> usage.connections.leave();
+            case TAKEN -> places.leave();
             case SURPLUS -> usage.endSurplus();
         }
     }

@@ -4,6 +4,7 @@ import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.Header;
+import io.muster.common.admission.Budget;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -70,7 +71,7 @@ record WorkerRoute(Handler handler, @Nullable BiConsumer<Rejection, Exchange> re
         if (result == null || result.available() < COUNTED_BYTES) {
             return;
         }
-        Limit budget = exchange.usage().responseBytes;
+        Budget budget = exchange.shareOf(exchange.usage().responseBytes);
         if (exchange.hold(budget, result.available() + COUNTED_BYTES)) {
             byte[] body = result.readAllBytes();
             context.result("");

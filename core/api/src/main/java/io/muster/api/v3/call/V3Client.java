@@ -1,6 +1,7 @@
 package io.muster.api.v3.call;
 
 import com.google.protobuf.Message;
+import io.muster.common.admission.ConnectionShares;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.traffic.limit.Throttle;
 import io.muster.traffic.limit.Turn;
@@ -52,6 +53,11 @@ public interface V3Client {
     /// @param user the proven user; empty for the one that is known so far
     default CompletableFuture<Turn> turn(String user, Message request, Throttle.Wait wait) {
         return Turn.NOW;
+    }
+
+    /// What the client's connection holds of the member's budgets.
+    default ConnectionShares shares() {
+        return ConnectionShares.NONE;
     }
 
     /// The client's IP address, without a port.

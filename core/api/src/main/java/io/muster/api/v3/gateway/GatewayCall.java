@@ -8,10 +8,13 @@ import io.muster.api.v3.port.PortCalls;
 import io.muster.api.v3.port.RemoteClient;
 import io.muster.api.v3.port.V3Port;
 import io.muster.common.admission.Allowance;
+import io.muster.common.admission.Budget;
+import io.muster.common.admission.ConnectionShares;
 import io.muster.common.admission.Reservation;
 import io.muster.grpc.GrpcPort;
 import io.muster.http.server.ClientDisconnect;
 import io.muster.http.server.Exchange;
+import io.muster.http.server.PortUsage;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import java.io.IOException;
@@ -40,6 +43,7 @@ final class GatewayCall {
     private final V3Port port;
     private final Exchange exchange;
     private final EndPoint endPoint;
+    private final Budget callBytes;
     private final Allowance memory;
     private final RemoteClient client;
     private final ClientDisconnect departure;
@@ -53,13 +57,16 @@ final class GatewayCall {
         this.exchange = exchange;
         this.endPoint =
                 exchange.request().getConnectionMetaData().getConnection().getEndPoint();
-        this.memory = port.responseMemory();
+        ConnectionShares shares = PortUsage.sharesOf(exchange.request());
+        this.callBytes = shares.of(port.callBytes());
+        this.memory = port.responseMemory(shares);
         HttpFields headers = exchange.request().getHeaders();
         this.client = new RemoteClient(
                 endPoint,
                 Senders.of(exchange.request()),
                 true,
                 name -> metadata(headers, name),
+                shares,
                 memory,
                 port.throttle(),
                 ended);
@@ -85,19 +92,17 @@ final class GatewayCall {
     private void run(String method) {
         Throwable failure = null;
         try (memory;
-                Reservation place = port.callBytes().reserve()) {
+                Reservation place = callBytes.reserve()) {
             // Not in the constructor: the first one loads protobuf, which would stall the selector.
             JsonResponses output = new JsonResponses(exchange.response());
             V3Method<?, ?> served = port.calls().method(method);
             boolean mayWait = served != null && PortCalls.mayWait(served);
-            if (place.grow(CALL_BYTES, mayWait ? GrpcPort.spareForShortCalls(port.callBytes()) : 0)
+            if (place.grow(CALL_BYTES, mayWait ? GrpcPort.spareForShortCalls(callBytes) : 0)
                     && (!mayWait || keepBody(place))) {
                 serve(method, output);
                 sendPostponed(output);
             } else {
-                respond(
-                        output,
-                        new V3Error(V3Error.Code.UNAVAILABLE, port.callBytes().refusal()));
+                respond(output, new V3Error(V3Error.Code.UNAVAILABLE, callBytes.refusal()));
             }
         } catch (IOException | InterruptedException e) {
             failure = new EofException(e);
@@ -118,7 +123,7 @@ final class GatewayCall {
     private boolean keepBody(Reservation place) {
         int bytes = exchange.body().length;
         exchange.releaseBodyMemory();
-        return bytes <= Allowance.FREE_BYTES || GrpcPort.keepWaitingRequest(place, bytes, port.callBytes());
+        return bytes <= Allowance.FREE_BYTES || GrpcPort.keepWaitingRequest(place, bytes, callBytes);
     }
 
     private void serve(String name, JsonResponses output) throws IOException, InterruptedException {

@@ -10,6 +10,7 @@ import io.muster.api.v3.port.PortCalls;
 import io.muster.api.v3.port.RemoteClient;
 import io.muster.api.v3.port.V3Port;
 import io.muster.common.admission.Allowance;
+import io.muster.common.admission.ConnectionShares;
 import io.muster.common.admission.Reservation;
 import io.muster.grpc.GrpcPort;
 import io.muster.http.server.Exchange;
@@ -52,7 +53,7 @@ final class WebSocketCall {
         String protocols = request.getHeaders().get(HttpHeader.SEC_WEBSOCKET_SUBPROTOCOL);
         this.port = port;
         this.socket = new WebSocket(exchange, maxBytes);
-        this.memory = port.responseMemory();
+        this.memory = port.responseMemory(ConnectionShares.NONE);
         this.bearerProtocol = protocols != null && protocols.startsWith(BEARER);
         String token = token(request, protocols);
         this.client = new RemoteClient(
@@ -62,6 +63,7 @@ final class WebSocketCall {
                 name -> token != null && name.equals("authorization")
                         ? token
                         : GatewayCall.metadata(request.getHeaders(), name),
+                ConnectionShares.NONE,
                 memory,
                 port.throttle(),
                 ended);

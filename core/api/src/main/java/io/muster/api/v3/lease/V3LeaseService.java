@@ -93,8 +93,8 @@ public final class V3LeaseService implements V3Service {
                         LeaseKeepAliveRequest.getDefaultInstance(),
                         LeaseKeepAliveResponse.getDefaultInstance(),
                         Requires.USER,
-                        (responses, call) ->
-                                new KeepAliveStream(keepAlives, responses, request -> keepAlive(request, call))),
+                        (responses, call) -> new KeepAliveStream(
+                                call.client().shares().of(keepAlives), responses, request -> keepAlive(request, call))),
                 new V3Method.Unary<>(
                         NAME + "LeaseTimeToLive",
                         LeaseTimeToLiveRequest.getDefaultInstance(),

@@ -93,6 +93,7 @@ final class GrpcBinding {
                 Senders.of(endPoint, caller.header()),
                 false,
                 caller.header(),
+                caller.shares(),
                 caller.responseMemory(),
                 throttle,
                 caller.ended());

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.muster.api.clients.Senders;
 import io.muster.api.v3.call.V3Client;
 import io.muster.common.admission.Allowance;
+import io.muster.common.admission.ConnectionShares;
 import io.muster.grpc.V2Report;
 import io.muster.http.tls.ClientAdmission;
 import io.muster.http.tls.RequestCertificates;
@@ -41,6 +42,7 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     private final boolean requiresLeader;
     private final boolean wantsV2Report;
     private final InetAddress address;
+    private final ConnectionShares shares;
     private final Allowance memory;
     private final Throttle throttle;
     private volatile @Nullable CompletionStage<Void> errorDue;
@@ -55,6 +57,7 @@ public final class RemoteClient implements V3Client, ResponseMemory {
             Sender sender,
             boolean viaGateway,
             Function<String, @Nullable String> metadata,
+            ConnectionShares shares,
             Allowance memory,
             Throttle throttle,
             CompletionStage<Void> ended) {
@@ -72,6 +75,7 @@ public final class RemoteClient implements V3Client, ResponseMemory {
         this.address = endPoint.getRemoteSocketAddress() instanceof InetSocketAddress remote
                 ? remote.getAddress()
                 : InetAddress.getLoopbackAddress();
+        this.shares = shares;
         this.memory = memory;
         this.throttle = throttle;
         this.ended = ended;
@@ -171,6 +175,11 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     @Override
     public boolean requiresLeader() {
         return requiresLeader;
+    }
+
+    @Override
+    public ConnectionShares shares() {
+        return shares;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.api.v3.response.PartMemory;
 import io.muster.common.admission.Allowance;
 import io.muster.common.admission.Budget;
+import io.muster.common.admission.ConnectionShares;
 import io.muster.common.admission.MemoryPool;
 import io.muster.common.net.RequestStream;
 import io.muster.common.os.HeapShare;
@@ -112,8 +113,8 @@ public final class V3Port implements Http2Service, AutoCloseable {
     }
 
     /// An empty allowance for the responses of one call.
-    public Allowance responseMemory() {
-        return new Allowance(usage.responseBytes);
+    public Allowance responseMemory(ConnectionShares shares) {
+        return new Allowance(shares.of(usage.responseBytes));
     }
 
     /// If clients are expected, loads all that their first calls need, and completes afterwards. Never blocks or fails.

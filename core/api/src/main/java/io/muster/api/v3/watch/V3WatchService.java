@@ -9,6 +9,7 @@ import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.api.v3.call.V3Service;
+import io.muster.common.admission.ConnectionShares;
 import io.muster.common.os.HeapShare;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.v3.WatchCreateRequest;
@@ -57,7 +58,7 @@ public final class V3WatchService implements V3Service {
         loop.stop();
     }
 
-    /// Opens a stream with these watches for another service.
+    /// Opens a stream with these watches for another service. The limit of open calls bounds them for a connection.
     ///
     /// @param responses is called on the watch loop
     /// @param end closes the stream
@@ -67,13 +68,13 @@ public final class V3WatchService implements V3Service {
             boolean requiresLeader,
             V3Responses<WatchResponse> responses,
             CompletionStage<?> end) {
-        WatchSession session = open(responses, requiresLeader, end);
+        WatchSession session = open(responses, ConnectionShares.NONE, requiresLeader, end);
         loop.execute(() -> watches.forEach(watch -> session.create(watch, identity)));
     }
 
     V3Requests<WatchRequest> watch(V3Responses<WatchResponse> responses, V3Call call) {
         V3Client client = call.client();
-        WatchSession session = open(responses, client.requiresLeader(), client.ended());
+        WatchSession session = open(responses, client.shares(), client.requiresLeader(), client.ended());
         return new V3Requests<>() {
             @Override
             public CompletionStage<Void> take(WatchRequest request) {
@@ -98,8 +99,12 @@ public final class V3WatchService implements V3Service {
         };
     }
 
-    private WatchSession open(V3Responses<WatchResponse> responses, boolean requiresLeader, CompletionStage<?> end) {
-        WatchSession session = new WatchSession(context, loop, responses, requiresLeader);
+    private WatchSession open(
+            V3Responses<WatchResponse> responses,
+            ConnectionShares shares,
+            boolean requiresLeader,
+            CompletionStage<?> end) {
+        WatchSession session = new WatchSession(context, loop, responses, shares, requiresLeader);
         loop.execute(() -> loop.opened(session));
         responses.onReady(() -> loop.execute(session.outbox()::flush));
         var _ = end.whenComplete((_, _) -> loop.execute(session::close));

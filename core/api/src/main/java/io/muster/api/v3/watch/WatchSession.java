@@ -3,6 +3,8 @@ package io.muster.api.v3.watch;
 import com.google.protobuf.ByteString;
 import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.call.V3Responses;
+import io.muster.common.admission.Budget;
+import io.muster.common.admission.ConnectionShares;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.v3.ResponseHeader;
 import io.muster.grpc.v3.WatchCreateRequest;
@@ -43,6 +45,7 @@ final class WatchSession {
     private final V3Context context;
     private final WatchLoop loop;
     private final WatchUsage usage;
+    private final Budget places;
     private final boolean requiresLeader;
     private final V3Responses<WatchResponse> responses;
     private final WatchOutbox outbox;
@@ -62,10 +65,16 @@ final class WatchSession {
     /// The lowest revision that answers the waiting progress request; 0 if there is none.
     private long progressWanted;
 
-    WatchSession(V3Context context, WatchLoop loop, V3Responses<WatchResponse> responses, boolean requiresLeader) {
+    WatchSession(
+            V3Context context,
+            WatchLoop loop,
+            V3Responses<WatchResponse> responses,
+            ConnectionShares shares,
+            boolean requiresLeader) {
         this.context = context;
         this.loop = loop;
         this.usage = loop.usage();
+        this.places = shares.of(usage.member);
         this.responses = responses;
         this.requiresLeader = requiresLeader;
         this.outbox = new WatchOutbox(responses, usage, context.scheduler());
@@ -287,7 +296,7 @@ final class WatchSession {
             return "this stream has reached its limit of " + usage.perStream
                     + " v3 watches; cancel some, or give the server a larger heap";
         }
-        return usage.member.enter(WatchUsage.weight(range)) ? null : usage.member.refusal();
+        return places.enter(WatchUsage.weight(range)) ? null : places.refusal();
     }
 
     private @Nullable V3Error denial(V3Watch watch) {
@@ -336,7 +345,7 @@ final class WatchSession {
             outbox.send(response.setCanceled(true).build());
             loop.live().remove(watch);
             weight -= WatchUsage.weight(watch.interest.range());
-            usage.member.leave(WatchUsage.weight(watch.interest.range()));
+            places.leave(WatchUsage.weight(watch.interest.range()));
             usage.watches.decrementAndGet();
         }
     }

@@ -41,7 +41,7 @@ final class WatchUsage {
     /// Watches; see [#weight].
     final Budget member;
 
-    /// Half of the member's limit, so that one client cannot take all.
+    /// Half of the member's limit, which leaves room for the other streams of a connection.
     final long perStream;
 
     /// The limit of [#heldBytes], and that of the revisions that wait for the loop.

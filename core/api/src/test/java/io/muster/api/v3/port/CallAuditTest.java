@@ -9,6 +9,7 @@ import io.muster.api.v3.V3Cluster;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Responses;
+import io.muster.common.admission.ConnectionShares;
 import io.muster.common.admission.MemoryPool;
 import io.muster.grpc.v3.DeleteRangeRequest;
 import io.muster.http.server.ClientLimits;
@@ -111,9 +112,16 @@ class CallAuditTest {
             throws Exception {
         var ended = new CompletableFuture<Void>();
         var responded = new CompletableFuture<Boolean>();
-        try (var memory = port.responseMemory()) {
+        try (var memory = port.responseMemory(ConnectionShares.NONE)) {
             var client = new RemoteClient(
-                    new ByteArrayEndPoint(), AuditEvent.MEMBER, false, _ -> null, memory, port.throttle(), ended);
+                    new ByteArrayEndPoint(),
+                    AuditEvent.MEMBER,
+                    false,
+                    _ -> null,
+                    ConnectionShares.NONE,
+                    memory,
+                    port.throttle(),
+                    ended);
             switch (method) {
                 case V3Method.Unary<Q, A> unary -> {
                     if (port.calls().call(unary, unary.request(), client).get(1, TimeUnit.MINUTES)
