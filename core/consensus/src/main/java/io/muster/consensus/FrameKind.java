@@ -123,8 +123,8 @@ public final class FrameKind {
     /// version 5.
     public static final byte INTRODUCTION = 50;
 
-    /// Request that would use peer HTTP if the receiver could be dialled. Contains the number, the subject
-    /// (1 byte) and a text. Needs cluster version 5.
+    /// Request for a short text, such as a peer HTTP response if the receiver cannot be dialled. Contains the number,
+    /// the subject (1 byte) and a text. Needs cluster version 5.
     public static final byte CALL = 51;
 
     /// Response to [#CALL], with the same parts. Its text is empty if the sender has none.

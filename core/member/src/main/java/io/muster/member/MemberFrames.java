@@ -9,6 +9,7 @@ import io.muster.member.membership.LearnerSync;
 import io.muster.member.membership.RollCall;
 import io.muster.member.membership.SeenVersions;
 import io.muster.member.membership.VoteWithdrawal;
+import io.muster.member.peer.CallFrame;
 import io.muster.member.peer.FrameReceiver;
 import io.muster.member.repair.LogOffer;
 import io.muster.member.repair.RepairFrame;
@@ -66,6 +67,8 @@ record MemberFrames(
                 case FrameKind.FIRST_START, FrameKind.FIRST_START_IS -> repairs.receivedFirstStart(from, kind, frame);
                 case FrameKind.KEEPALIVE, FrameKind.KEEPALIVE_APPLIED, FrameKind.KEEPALIVE_EXTENDED ->
                     v3.log().relay.receive(from, kind, frame);
+                case FrameKind.CALL, FrameKind.CALL_RESPONSE ->
+                    v3.log().ttlCalls.receive(from, CallFrame.decode(kind, frame));
                 default -> keyspace.receive(from, kind, frame);
             }
         } catch (BufferUnderflowException e) {

@@ -28,7 +28,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,7 @@ public final class ReplicatedV3 implements V3Log {
     private final Scheduler scheduler;
     private final V3Applier applier;
     public final KeepAliveRelay relay;
+    public final TtlCalls ttlCalls;
     private volatile boolean caughtUp;
 
     ReplicatedV3(V3Replica.Setup setup, V3Applier applier) {
@@ -55,6 +58,12 @@ public final class ReplicatedV3 implements V3Log {
                 () -> setup.engine().slowDisk().isPositive(),
                 this::proposeHere,
                 scheduler::nanoTime);
+        this.ttlCalls = new TtlCalls(
+                setup.self(),
+                setup.outbox(),
+                () -> setup.engine().status().leaderId(),
+                scheduler,
+                setup.patienceNanos());
     }
 
     @Override
@@ -69,6 +78,16 @@ public final class ReplicatedV3 implements V3Log {
     @Override
     public void relayKeepAlives(LeaseExtender extender) {
         relay.tick(extender);
+    }
+
+    @Override
+    public CompletableFuture<Result<OptionalLong>> leaderTtl(long lease) {
+        return ttlCalls.ask(lease);
+    }
+
+    @Override
+    public void serveTtls(LongFunction<CompletableFuture<Result<Long>>> ttls) {
+        ttlCalls.serve(ttls);
     }
 
     private CompletableFuture<Result<Message>> proposeHere(V3Command command) {

@@ -1,10 +1,8 @@
 package io.muster.member.peer;
 
 import io.muster.consensus.FrameKind;
-import io.muster.consensus.Outbox;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,15 +17,11 @@ import org.slf4j.LoggerFactory;
 /// Reports of clients always take this way.
 /// May be used from any thread.
 final class LinkCalls {
-    static final byte FIGURES = 1;
-    static final byte SIDE = 2;
-    static final byte CLIENTS = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkCalls.class);
     private static final long TIMEOUT_SECONDS = 2;
     private static final long CLIENTS_TIMEOUT_SECONDS = 4;
     private static final int RESPONSE_BYTES_MAX = 8 << 20;
-    private static final int HEADER = 1 + Long.BYTES + 1;
     private static final int RESPONDERS_MAX = 32;
 
     private record Call(long to, long number) {}
@@ -50,15 +44,16 @@ final class LinkCalls {
         Call call = new Call(to, numbers.incrementAndGet());
         var response = new CompletableFuture<Optional<String>>();
         pending.put(call, response);
-        if (!links.send(to, frame(FrameKind.CALL, call.number, subject, text))) {
+        if (!links.send(to, new CallFrame(FrameKind.CALL, call.number, subject, text).encode())) {
             response.complete(Optional.empty());
         }
-        long timeout = subject == CLIENTS ? CLIENTS_TIMEOUT_SECONDS : TIMEOUT_SECONDS;
+        long timeout = subject == CallFrame.CLIENTS ? CLIENTS_TIMEOUT_SECONDS : TIMEOUT_SECONDS;
         return response.completeOnTimeout(Optional.empty(), timeout, TimeUnit.SECONDS)
                 .whenCompleteAsync((_, _) -> pending.remove(call), Thread::startVirtualThread);
     }
 
-    /// Handles a received frame if it is a request or a response, and returns whether it was.
+    /// Handles a received frame if it is a request or a response, and returns whether it was. The member itself
+    /// handles [CallFrame#LEASE_TTL], which needs no thread.
     ///
     /// @throws IllegalArgumentException when it is malformed
     boolean takes(long from, ByteBuffer frame) {
@@ -67,21 +62,24 @@ final class LinkCalls {
             return false;
         }
         int max = kind == FrameKind.CALL ? SideCalls.MAX_BYTES : RESPONSE_BYTES_MAX;
-        if (frame.remaining() < HEADER || frame.remaining() > HEADER + max) {
+        if (frame.remaining() < CallFrame.HEADER || frame.remaining() > CallFrame.HEADER + max) {
             throw new IllegalArgumentException("request or response of " + frame.remaining() + " bytes");
         }
-        long number = frame.position(frame.position() + 1).getLong();
-        byte subject = frame.get();
-        String text = StandardCharsets.UTF_8.decode(frame).toString();
+        if (frame.get(frame.position() + CallFrame.HEADER - 1) == CallFrame.LEASE_TTL) {
+            return false;
+        }
+        CallFrame call = CallFrame.decode(frame.get(), frame);
         if (kind == FrameKind.CALL_RESPONSE) {
-            var response = pending.get(new Call(from, number));
+            var response = pending.get(new Call(from, call.number()));
             if (response != null) {
-                response.complete(Optional.of(text).filter(each -> !each.isEmpty()));
+                response.complete(Optional.of(call.text()).filter(each -> !each.isEmpty()));
             }
         } else if (responders.tryAcquire()) {
             Thread.startVirtualThread(() -> {
                 try {
-                    links.send(from, frame(FrameKind.CALL_RESPONSE, number, subject, respond(subject, text)));
+                    links.send(
+                            from,
+                            call.response(respond(call.subject(), call.text())).encode());
                 } finally {
                     responders.release();
                 }
@@ -93,9 +91,9 @@ final class LinkCalls {
     private String respond(byte subject, String text) {
         try {
             return switch (subject) {
-                case FIGURES -> PeerFigures.write(cluster.figures());
-                case SIDE -> cluster.compareSides(text).orElse("");
-                case CLIENTS -> {
+                case CallFrame.FIGURES -> PeerFigures.write(cluster.figures());
+                case CallFrame.SIDE -> cluster.compareSides(text).orElse("");
+                case CallFrame.CLIENTS -> {
                     String ascii = cluster.reportClients(text);
                     yield ascii.length() <= RESPONSE_BYTES_MAX ? ascii : "";
                 }
@@ -105,15 +103,5 @@ final class LinkCalls {
             LOG.debug("cannot respond to a member's request: {}", e.toString());
             return "";
         }
-    }
-
-    private static ByteBuffer frame(byte kind, long number, byte subject, String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        return Outbox.newFrame(HEADER + bytes.length)
-                .put(kind)
-                .putLong(number)
-                .put(subject)
-                .put(bytes)
-                .flip();
     }
 }

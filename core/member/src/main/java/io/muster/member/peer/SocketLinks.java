@@ -183,19 +183,19 @@ public final class SocketLinks implements PeerLinks {
     @Override
     public CompletableFuture<Optional<String>> compareSides(MemberInfo member, String statement) {
         return isOneWay(member.id()) && knownUrls(member.id()).equals(member.peerUrls())
-                ? linkCalls.call(member.id(), LinkCalls.SIDE, statement)
+                ? linkCalls.call(member.id(), CallFrame.SIDE, statement)
                 : sideCalls.call(member, statement);
     }
 
     @Override
     public CompletableFuture<Optional<String>> clientsOf(long member, String question) {
-        return linkCalls.call(member, LinkCalls.CLIENTS, question);
+        return linkCalls.call(member, CallFrame.CLIENTS, question);
     }
 
     @Override
     public CompletableFuture<Optional<MemberFigures>> figuresOf(long member) {
         return isOneWay(member) || search.hasMoved(member)
-                ? linkCalls.call(member, LinkCalls.FIGURES, "").thenApply(text -> text.flatMap(PeerFigures::read))
+                ? linkCalls.call(member, CallFrame.FIGURES, "").thenApply(text -> text.flatMap(PeerFigures::read))
                 : figures.ask(new MemberInfo(member, "", knownUrls(member), List.of()));
     }
 

@@ -16,8 +16,10 @@ import io.muster.mvcc.backend.DamagedStoreException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A member's v3 store behind the Raft log. Every method may be called from any thread, and none blocks. Futures
@@ -58,6 +60,15 @@ public interface V3Log {
     /// Sends overdue keepalives to all members. One completes once any member has applied it, or the extenders of all
     /// members have accepted it. Call often, on a thread that does not wait for the disk.
     default void relayKeepAlives(LeaseExtender extender) {}
+
+    /// The leader's result of [#serveTtls] for a lease. It is empty if this member's own timer applies: the member
+    /// leads, or the leader runs a release before 0.5.0.
+    CompletableFuture<Result<OptionalLong>> leaderTtl(long lease);
+
+    /// Responds to the followers' [#leaderTtl] while this member leads.
+    ///
+    /// @param ttls the remaining seconds by lease ID; must not block
+    void serveTtls(LongFunction<CompletableFuture<Result<Long>>> ttls);
 
     /// Completes once [#state] and new views include every write that was acknowledged before this call.
     CompletableFuture<Result<MvccState>> linearize();

@@ -43,6 +43,8 @@ public enum Feature {
     CLIENT_REPORTS(5),
     FIRST_START(5),
     KEEPALIVE_RELAY(4),
+    /// Release 0.4.0 accepts the request, and sends an empty response.
+    LEASE_TTL_CALLS(5),
     LINK_PINGS(4),
     /// Earlier releases lack the `MessageInbox`, so a slow disk would fsync each request.
     PIPELINED_APPENDS(4),

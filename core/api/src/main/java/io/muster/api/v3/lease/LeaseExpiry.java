@@ -7,6 +7,7 @@ import io.muster.consensus.MemberRole;
 import io.muster.consensus.RaftStatus;
 import io.muster.grpc.log.LeaseCommand;
 import io.muster.grpc.log.LeaseTimeLeft;
+import io.muster.grpc.log.StoredLease;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.AlarmType;
 import io.muster.grpc.v3.LeaseRevokeResponse;
@@ -57,7 +58,15 @@ final class LeaseExpiry {
         this.servedMillis = clock.getAsLong();
     }
 
-    void tick() {
+    /// The whole seconds that a lease has left, with the time that the next tick will add for an outage or a pause.
+    synchronized long remaining(StoredLease lease) {
+        long now = clock.getAsLong();
+        return hadOutage(context.member().status(), now)
+                ? timers.remainingAfter(lease, now, now - servedMillis)
+                : timers.remaining(lease, paused ? servedMillis : now);
+    }
+
+    synchronized void tick() {
         RaftStatus status = context.member().status();
         boolean leads = status.role() == MemberRole.LEADER;
         if (leads && context.log().stall().compareTo(OUTAGE) > 0) {
@@ -82,9 +91,7 @@ final class LeaseExpiry {
             paused = true;
             return;
         }
-        // A follower that has just started does not know whether there was an outage.
-        boolean knows = term != 0 || leads;
-        if (knows && (interrupted || status.term() != term || (!paused && now - servedMillis > PAUSE_MILLIS))) {
+        if (hadOutage(status, now)) {
             timers.resume(now, now - servedMillis);
         } else if (paused) {
             timers.postpone(now, now - servedMillis);
@@ -99,6 +106,12 @@ final class LeaseExpiry {
                 report(due, term);
             }
         }
+    }
+
+    private boolean hadOutage(RaftStatus status, long now) {
+        // A follower that has just started does not know whether there was an outage.
+        boolean knows = term != 0 || status.role() == MemberRole.LEADER;
+        return knows && (interrupted || status.term() != term || (!paused && now - servedMillis > PAUSE_MILLIS));
     }
 
     // A deposed leader's clients cannot send keepalives, so a quorum must first confirm that it still leads.

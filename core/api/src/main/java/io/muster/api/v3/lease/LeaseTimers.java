@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.function.ToLongFunction;
 
 /// When each lease expires, by this member's monotonic clock. Times are milliseconds. Thread-safe.
 final class LeaseTimers {
@@ -27,18 +28,17 @@ final class LeaseTimers {
     /// @param span the time that the lease had left at its stamp
     /// @param turn when the leader must report its expiry or a checkpoint
     /// @param extended whether it got its whole span again after an outage
-    /// @param observed whether this member was running when the span began
-    private record Timer(long id, long stamp, long span, long deadline, long turn, boolean extended, boolean observed) {
-        Timer until(long newDeadline, boolean isObserved) {
+    private record Timer(long id, long stamp, long span, long deadline, long turn, boolean extended) {
+        Timer resumed(long now, long outage) {
+            long whole = Math.max(deadline, now + span);
+            long newDeadline = extended ? Math.min(whole, deadline + outage) : whole;
             // The turn of a checkpoint stays, or repeated outages would prevent it.
-            return new Timer(id, stamp, span, newDeadline, turn < deadline ? turn : newDeadline, true, isObserved);
+            return new Timer(id, stamp, span, newDeadline, turn < deadline ? turn : newDeadline, true);
         }
     }
 
     /// Starts the timer of a lease with a new stamp.
-    ///
-    /// @param observed false if the stamp may be old
-    synchronized void start(StoredLease lease, long now, boolean observed) {
+    synchronized void start(StoredLease lease, long now) {
         long span = 1000 * Leases.span(lease);
         Timer before = byId.get(lease.getId());
         boolean extended = before != null && before.extended && lease.getRemainingTtl() > 0;
@@ -50,8 +50,7 @@ final class LeaseTimers {
                 span,
                 from + span,
                 from + Math.min(span, CHECKPOINT_MILLIS),
-                extended,
-                observed));
+                extended));
     }
 
     /// Gives a lease its whole TTL again without a new stamp.
@@ -68,7 +67,7 @@ final class LeaseTimers {
             return false;
         }
         long deadline = Math.max(timer.deadline, now + timer.span);
-        put(new Timer(timer.id, timer.stamp, timer.span, deadline, deadline, false, true));
+        put(new Timer(timer.id, timer.stamp, timer.span, deadline, deadline, false));
         return true;
     }
 
@@ -76,11 +75,7 @@ final class LeaseTimers {
     /// lease's whole span, as in etcd. Later ones add only their length, so that they cannot keep it for ever.
     synchronized void resume(long now, long outage) {
         for (Timer timer : List.copyOf(byTurn)) {
-            long whole = Math.max(timer.deadline, now + timer.span);
-            put(
-                    timer.extended
-                            ? timer.until(Math.min(whole, timer.deadline + outage), timer.observed)
-                            : timer.until(whole, true));
+            put(timer.resumed(now, outage));
         }
     }
 
@@ -89,7 +84,7 @@ final class LeaseTimers {
         for (Timer timer : List.copyOf(byTurn)) {
             long deadline = Math.max(timer.deadline, Math.min(now + timer.span, timer.deadline + pause));
             long turn = timer.turn < timer.deadline ? timer.turn : deadline;
-            put(new Timer(timer.id, timer.stamp, timer.span, deadline, turn, timer.extended, timer.observed));
+            put(new Timer(timer.id, timer.stamp, timer.span, deadline, turn, timer.extended));
         }
     }
 
@@ -109,17 +104,13 @@ final class LeaseTimers {
     }
 
     /// The whole seconds that a lease has left.
-    ///
-    /// @param age the time since its stamp, if this member was not running then and cannot know the leader's timer
-    synchronized long remaining(StoredLease lease, long now, long age) {
-        Timer timer = byId.get(lease.getId());
-        long span = 1000 * Leases.span(lease);
-        long left = span;
-        if (timer != null && timer.stamp == lease.getStamp()) {
-            left = timer.observed ? timer.deadline - now : Math.min(timer.deadline - now, span - age);
-        }
-        // Some time has always passed since the stamp.
-        return Math.clamp(left, 0, span - 1) / 1000;
+    synchronized long remaining(StoredLease lease, long now) {
+        return secondsLeft(lease, timer -> timer.deadline - now);
+    }
+
+    /// The same, as it would be after [#resume].
+    synchronized long remainingAfter(StoredLease lease, long now, long outage) {
+        return secondsLeft(lease, timer -> timer.resumed(now, outage).deadline - now);
     }
 
     /// Forgets a lease, unless it has a later stamp.
@@ -143,6 +134,14 @@ final class LeaseTimers {
 
     synchronized int size() {
         return byId.size();
+    }
+
+    private long secondsLeft(StoredLease lease, ToLongFunction<Timer> millisLeft) {
+        Timer timer = byId.get(lease.getId());
+        long span = 1000 * Leases.span(lease);
+        long left = timer != null && timer.stamp == lease.getStamp() ? millisLeft.applyAsLong(timer) : span;
+        // Some time has always passed since the stamp.
+        return Math.clamp(left, 0, span - 1) / 1000;
     }
 
     private synchronized List<Timer> all() {

@@ -79,11 +79,7 @@ final class LeaseTracker implements V3Log.Listener {
             Leases.Totals totals = Leases.totals(tables);
             long now = millis();
             if (reload || totals.stamp() != stamp) {
-                // After a start or a snapshot, and while the member replays the log, stamps may be old.
-                long recent = context.log().now().toEpochMilli()
-                        - 1000 * context.settings().minLeaseTtl();
-                Leases.forEachAfter(
-                        tables, reload ? 0 : stamp, lease -> timers.start(lease, now, lease.getStampTime() >= recent));
+                Leases.forEachAfter(tables, reload ? 0 : stamp, lease -> timers.start(lease, now));
             }
             stamp = totals.stamp();
             count = totals.count();

@@ -3,6 +3,7 @@ package io.muster.api.v3.lease;
 import com.google.protobuf.Message;
 import io.micrometer.core.instrument.Counter;
 import io.muster.api.v3.call.Requires;
+import io.muster.api.v3.call.SharedView;
 import io.muster.api.v3.call.V3Call;
 import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.call.V3Method;
@@ -28,6 +29,7 @@ import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.lease.Leases;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -35,6 +37,7 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class V3LeaseService implements V3Service {
     private static final String NAME = "etcdserverpb.Lease/";
     private static final long MAX_TTL = 9_000_000_000L;
+    private static final long NO_LEASE = -1;
 
     private static final int TIMER_BYTES = 200;
     private static final long MAX_LEASES = HeapShare.LEASE_TIMERS.bytes() / TIMER_BYTES;
@@ -71,6 +74,7 @@ public final class V3LeaseService implements V3Service {
         this.revoked = counter("revoked");
         this.renewed = counter("renewed");
         context.log().subscribe(tracker);
+        context.log().serveTtls(this::ttlForFollower);
     }
 
     @Override
@@ -180,25 +184,39 @@ public final class V3LeaseService implements V3Service {
 
     private CompletableFuture<Result<V3Reply<LeaseTimeToLiveResponse>>> timeToLive(
             LeaseTimeToLiveRequest request, V3Call call) {
-        return context.readShared(call.identity(), true, shared -> {
-            MvccView view = shared.view();
-            var response = LeaseTimeToLiveResponse.newBuilder()
-                    .setHeader(context.header(view.state().revision()))
-                    .setID(request.getID());
-            StoredLease lease = Leases.find(view.tables(), request.getID());
-            if (lease == null) {
-                return Result.of(V3Reply.of(response.setTTL(-1).build()));
-            }
-            // A lease from a file has no stamp time, and starts with the member.
-            long age = context.isLeader() || lease.getStampTime() == 0
-                    ? 0
-                    : context.log().now().toEpochMilli() - lease.getStampTime();
-            LeaseTimeToLiveResponse head = response.setGrantedTTL(lease.getTtl())
-                    .setTTL(timers.remaining(lease, tracker.millis(), age))
-                    .build();
-            return request.getKeys()
-                    ? new LeaseLists(context, view, call).withKeys(head).map(shared::reply)
-                    : Result.of(V3Reply.of(head));
+        long id = request.getID();
+        // A leader without v3 data runs no lease service, so it is asked only about a lease that exists.
+        return context.read(call.identity(), true, view -> Result.of(Leases.exists(view.tables(), id)))
+                .thenCompose(found -> found.then(exists -> exists
+                        ? context.log().leaderTtl(id)
+                        : CompletableFuture.completedFuture(Result.of(OptionalLong.of(NO_LEASE)))))
+                .thenCompose(asked -> asked.then(leaderTtl -> context.readShared(
+                        call.identity(), false, shared -> describe(request, leaderTtl, shared, call))));
+    }
+
+    private Result<V3Reply<LeaseTimeToLiveResponse>> describe(
+            LeaseTimeToLiveRequest request, OptionalLong leaderTtl, SharedView shared, V3Call call) {
+        MvccView view = shared.view();
+        var response = LeaseTimeToLiveResponse.newBuilder()
+                .setHeader(context.header(view.state().revision()))
+                .setID(request.getID());
+        StoredLease lease = Leases.find(view.tables(), request.getID());
+        if (lease == null || leaderTtl.equals(OptionalLong.of(NO_LEASE))) {
+            return Result.of(V3Reply.of(response.setTTL(NO_LEASE).build()));
+        }
+        LeaseTimeToLiveResponse head = response.setGrantedTTL(lease.getTtl())
+                .setTTL(leaderTtl.orElseGet(() -> expiry.remaining(lease)))
+                .build();
+        return request.getKeys()
+                ? new LeaseLists(context, view, call).withKeys(head).map(shared::reply)
+                : Result.of(V3Reply.of(head));
+    }
+
+    // The read is linearizable, because a new leader may not have applied the lease or its last keepalive yet.
+    private CompletableFuture<Result<Long>> ttlForFollower(long id) {
+        return context.read(V3Context.MEMBER, true, view -> {
+            StoredLease lease = Leases.find(view.tables(), id);
+            return Result.of(lease == null ? NO_LEASE : expiry.remaining(lease));
         });
     }
 

@@ -15,7 +15,7 @@ class LeaseTimersTest {
     @Test
     void aPauseAddsOnlyItsLength() {
         LeaseTimers paused = new LeaseTimers();
-        paused.start(StoredLease.newBuilder().setId(1).setStamp(1).setTtl(60).build(), 0, true);
+        paused.start(StoredLease.newBuilder().setId(1).setStamp(1).setTtl(60).build(), 0);
 
         paused.postpone(61_000, 3000);
 
@@ -25,7 +25,7 @@ class LeaseTimersTest {
 
     @Test
     void leaseIsDueAfterItsTtlAndNotBefore() {
-        timers.start(lease(1, 10), 5_000, true);
+        timers.start(lease(1, 10), 5_000);
 
         assertEquals(List.of(), timers.due(14_999, 10));
         assertEquals(List.of(report(1, 0)), timers.due(15_000, 10));
@@ -33,8 +33,8 @@ class LeaseTimersTest {
 
     @Test
     void keepaliveReplacesTheTimer() {
-        timers.start(lease(1, 10), 0, true);
-        timers.start(lease(2, 10), 9_000, true);
+        timers.start(lease(1, 10), 0);
+        timers.start(lease(2, 10), 9_000);
         timers.remove(7, 1);
 
         assertEquals(List.of(), timers.due(18_999, 10));
@@ -43,7 +43,7 @@ class LeaseTimersTest {
 
     @Test
     void newLeaderGivesTheWholeTtlAgain() {
-        timers.start(lease(1, 10), 0, true);
+        timers.start(lease(1, 10), 0);
         timers.resume(12_000, 3_000);
 
         assertEquals(List.of(), timers.due(21_999, 10));
@@ -51,9 +51,9 @@ class LeaseTimersTest {
 
     @Test
     void extensionLastsUntilTheExpiryIsReported() {
-        timers.start(lease(1, 10), 0, true);
+        timers.start(lease(1, 10), 0);
         assertTrue(timers.extend(lease(1, 10), 9_000));
-        timers.start(lease(2, 10), 8_000, true);
+        timers.start(lease(2, 10), 8_000);
 
         assertEquals(List.of(), timers.due(18_999, 10));
         assertEquals(List.of(report(2, 0)), timers.due(19_000, 10));
@@ -63,17 +63,17 @@ class LeaseTimersTest {
 
     @Test
     void leaseWithAnotherStampOrWithCheckpointsIsNotExtended() {
-        timers.start(lease(1, 10), 0, true);
+        timers.start(lease(1, 10), 0);
         assertFalse(timers.extend(lease(2, 10), 1_000));
 
-        timers.start(lease(3, 3600), 0, true);
+        timers.start(lease(3, 3600), 0);
         assertFalse(timers.extend(lease(3, 3600), 1_000));
     }
 
     // etcd's issue 13508
     @Test
     void repeatedLeaderChangesDoNotKeepALeaseForEver() {
-        timers.start(lease(1, 10), 0, true);
+        timers.start(lease(1, 10), 0);
         long now = 0;
         while (timers.due(now, 10).isEmpty() && now < 100_000) {
             now += 3_000;
@@ -85,23 +85,26 @@ class LeaseTimersTest {
 
     @Test
     void longLeaseContinuesFromItsCheckpointAfterARestart() {
-        timers.start(lease(1, 3600), 0, true);
+        timers.start(lease(1, 3600), 0);
         timers.resume(100_000, 1_000);
         assertEquals(List.of(report(1, 3400)), timers.due(LeaseTimers.CHECKPOINT_MILLIS, 10));
 
         var restarted = new LeaseTimers();
         StoredLease stored = lease(2, 3600).toBuilder().setRemainingTtl(3400).build();
-        restarted.start(stored, 0, false);
+        restarted.start(stored, 0);
         restarted.resume(0, 0);
 
-        assertEquals(3399, restarted.remaining(stored, 500, 0));
+        assertEquals(3399, restarted.remaining(stored, 500));
     }
 
     @Test
-    void restartedFollowerEstimatesTheTimeLeft() {
-        timers.start(lease(1, 60), 0, false);
+    void remainingTtlCanIncludeAnOutageThatIsNotMadeUpForYet() {
+        timers.start(lease(1, 60), 0);
 
-        assertEquals(20, timers.remaining(lease(1, 60), 1_000, 40_000));
+        assertEquals(0, timers.remaining(lease(1, 60), 70_000));
+        assertEquals(59, timers.remainingAfter(lease(1, 60), 70_000, 20_000));
+        timers.resume(70_000, 20_000);
+        assertEquals(25, timers.remainingAfter(lease(1, 60), 110_000, 5_000));
     }
 
     private static StoredLease lease(long stamp, long ttl) {

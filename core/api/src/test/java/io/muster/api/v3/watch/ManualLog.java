@@ -17,7 +17,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 
 /// A real store in memory, without Raft: commands are applied in the caller.
 public final class ManualLog implements V3Log {
@@ -122,6 +124,16 @@ public final class ManualLog implements V3Log {
             more = store.purge();
         }
         return CompletableFuture.allOf();
+    }
+
+    @Override
+    public CompletableFuture<Result<OptionalLong>> leaderTtl(long lease) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void serveTtls(LongFunction<CompletableFuture<Result<Long>>> ttls) {
+        throw new UnsupportedOperationException();
     }
 
     @Override
