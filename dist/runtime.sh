@@ -16,6 +16,14 @@ modules=java.base,java.instrument,java.logging,java.management,java.naming,java.
 modules=$modules,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported
 runtime=$image/runtime
 
+# Java needs a UTF-8 locale, and a container or a minimal system has none. The files are the same on x86-64 and arm64.
+locale=/usr/lib/locale/C.utf8
+[ -d "$locale" ] || locale=/usr/lib/locale/C.UTF-8
+[ -d "$locale" ] || { echo "the build needs the locale C.UTF-8 in /usr/lib/locale (Debian: libc-bin)." >&2 && exit 1; }
+rm -rf "$image/lib/locale"
+mkdir -p "$image/lib/locale"
+cp -RL "$locale" "$image/lib/locale/C.utf8"
+
 # linking takes seconds, and a new runtime makes every class-data archive useless
 made_of="$modules $(cat "$0") $(cat "$jdk/release")"
 if [ -e "$runtime/made-of" ] && [ "$(cat "$runtime/made-of")" = "$made_of" ]; then

@@ -11,6 +11,9 @@ Native libraries
     That of RocksDB includes bzip2, LZ4, Snappy, xxHash, zlib, Zstandard and parts of LevelDB.
     That of Conscrypt includes BoringSSL (Apache License 2.0).
 
+Locale
+    lib/locale has the C.UTF-8 locale data of the GNU C Library (LGPL 2.1 or later). Source: https://www.gnu.org/software/libc/
+
 Rendered manual
     mdBook's scripts and styles (Mozilla Public License 2.0) with clipboard.js, elasticlunr.js and mark.js (MIT),
     highlight.js (BSD 3-Clause), and icons of Font Awesome Free (CC BY 4.0). The fonts' licenses are in manual/fonts.

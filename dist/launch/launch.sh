@@ -15,11 +15,11 @@ library_path=
 { true 3<&0; } 2>/dev/null || exec 0>/dev/null
 { true 3>&1; } 2>/dev/null || exec 1</dev/null
 
-# Java decodes arguments by the locale; in the C locale it could not read what is not ASCII.
-case ${LC_ALL:-${LC_CTYPE:-${LANG:-}}} in
-*UTF-8 | *utf8) ;;
-*) export MUSTER_LC_ALL="${LC_ALL:-}" LC_ALL=C.UTF-8 ;;
-esac
+# Java decodes arguments, variables and paths by the locale, and only as ASCII if any part of that is not installed. So it
+# always gets C.UTF-8, from the distribution if the machine lacks it. UserLocale restores the user's for other programs.
+export MUSTER_LC_ALL="${LC_ALL:-}" MUSTER_LOCPATH="${LOCPATH:-}"
+# As /bin/sh, bash would warn of a locale that the machine lacks.
+{ export LOCPATH="/usr/lib/locale:$home/lib/locale" LC_ALL=C.UTF-8; } 2>/dev/null
 
 become() { exec "$@"; }
 

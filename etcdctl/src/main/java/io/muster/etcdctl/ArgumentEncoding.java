@@ -17,11 +17,6 @@ final class ArgumentEncoding {
             if (arg.indexOf('\uFFFD') < 0) {
                 continue;
             }
-            if (!"UTF-8".equals(System.getProperty("sun.jnu.encoding"))) {
-                throw new CommandFailure(
-                        ExitCode.BAD_ARGUMENTS,
-                        "an argument has characters that this locale cannot represent: set LC_ALL=C.UTF-8");
-            }
             if (ownsProcess && OriginalLine.hasAddedCommand(args) && wereBytesReplaced()) {
                 throw new CommandFailure(
                         ExitCode.BAD_ARGUMENTS,

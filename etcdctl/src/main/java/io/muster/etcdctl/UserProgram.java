@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
 import io.muster.common.os.Reason;
+import io.muster.common.os.UserLocale;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
@@ -71,7 +72,7 @@ final class UserProgram {
             throw new InterruptedException();
         }
         ProcessBuilder program = new ProcessBuilder(words).inheritIO().redirectInput(input);
-        giveBackLocale(program.environment());
+        UserLocale.restore(program.environment());
         giveBackVariables(program.environment());
         program.environment().putAll(variables);
         try {
@@ -89,18 +90,6 @@ final class UserProgram {
             if (name.startsWith(SAVED)) {
                 environment.put(name.substring(SAVED.length()), environment.remove(name));
             }
-        }
-    }
-
-    // The launcher sets another locale for Java, and saves the user's.
-    private static void giveBackLocale(Map<String, String> environment) {
-        String before = environment.remove("MUSTER_LC_ALL");
-        if (before == null) {
-            return;
-        }
-        environment.remove("LC_ALL");
-        if (!before.isEmpty()) {
-            environment.put("LC_ALL", before);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.fleetctl;
 
+import io.muster.common.os.UserLocale;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -26,9 +27,10 @@ record Programs(Map<String, String> env) {
     private Process start(List<String> command, Redirect streams) throws CommandFailure {
         List<String> found = new ArrayList<>(command);
         found.set(0, find(command.getFirst()));
+        ProcessBuilder program = new ProcessBuilder(found);
+        UserLocale.restore(program.environment());
         try {
-            return new ProcessBuilder(found)
-                    .redirectInput(streams)
+            return program.redirectInput(streams)
                     .redirectOutput(streams)
                     .redirectError(Redirect.INHERIT)
                     .start();

@@ -1,5 +1,6 @@
 package io.muster.agent.machine;
 
+import io.muster.common.os.UserLocale;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,7 @@ public record ProcessRunner(boolean isLive) implements CommandRunner {
 
     private static Result start(String input, List<String> command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        UserLocale.restore(builder.environment());
         builder.environment().put("LC_ALL", "C");
         builder.environment().put("SYSTEMD_PAGER", "");
         Process process = builder.start();
