@@ -211,7 +211,7 @@ class RestoreTest {
     void snapshotKeepsTheEtcdVersionThatSelectsTheTlsRules() throws Exception {
         startOriginal();
         stop();
-        EtcdOrigin origin = new EtcdOrigin(304, EtcdOrigin.Exposure.NONE, "", false);
+        EtcdOrigin origin = new EtcdOrigin(304, EtcdOrigin.Exposure.NONE, "", false, false);
         origin.save(root.resolve("original"));
         start("original");
         ok("snapshot", "save", path("keys.db"), "--endpoints", url);

@@ -152,7 +152,7 @@ class MigratedLayoutTest {
     void aMemberWithAnotherOriginDoesNotChangeThatOfTheKeptFiles() throws IOException {
         migrate(Layout.PLAIN);
         start();
-        new EtcdOrigin(307, EtcdOrigin.Exposure.V2_OFF, "", true).save(data);
+        new EtcdOrigin(307, EtcdOrigin.Exposure.V2_OFF, "", true, false).save(data);
         assertTrue(EtcdRollback.perform(data));
         start();
         assertEquals(307, EtcdOrigin.of(settings()).orElseThrow().version());

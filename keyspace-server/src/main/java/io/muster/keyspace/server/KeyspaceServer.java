@@ -374,9 +374,7 @@ public final class KeyspaceServer implements RunningServer {
             System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "debug");
         }
         LogOutputs.install(config.logging().outputs());
-        if (config.logging().json()) {
-            LeveledLogs.writeJson();
-        }
+        LogFormat.install(config);
         var started = new CompletableFuture<RunningServer>();
         if (config.pod().isPresent()) {
             StopSignal.delayBy(

@@ -53,6 +53,7 @@ final class MemberMode implements Supplier<Emulation> {
         this.own = own;
         this.emulation = ModeRules.apply(config, own);
         this.rules = new TlsFollower(tls, migrated ? tls.policy() : tls.policy().atLeast(own));
+        LogFormat.follow(config, own);
         explain();
     }
 
@@ -136,6 +137,7 @@ final class MemberMode implements Supplier<Emulation> {
         ClusterMode lasting = late ? late(ofLog).merge(ofLog) : merged;
         if (!migrated && !merged.equals(own)) {
             own = merged;
+            LogFormat.follow(config, merged);
             rules.follow(merged);
             Emulation before = emulation;
             emulation = ModeRules.apply(config, merged);

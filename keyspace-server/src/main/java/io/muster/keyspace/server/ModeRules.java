@@ -78,7 +78,7 @@ final class ModeRules {
                 ClusterMode.Source.DATA,
                 version.number(),
                 version.isEtcd3(),
-                tls,
+                origin.jsonLog() && tls >= EtcdOrigin.JSON_BY_DEFAULT ? ClusterMode.JSON_LOG_TLS : tls,
                 tls >= TlsPolicy.CA_REQUIRES_CERTIFICATE,
                 !(origin.complete() && V3Guard.closesV2(config, origin)));
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.common.tls.TlsFiles;
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.server.Servers.Place;
@@ -172,6 +173,40 @@ class ClusterModeTest {
     }
 
     @Test
+    void clusterFromEtcd36KeepsItsJsonLogUnlessFlagsChooseAnother() throws Exception {
+        OldData.unpack(OldData.OF_ETCD_36, root);
+        first = first.withData(root.resolve("m"));
+        assertTrue(startsAsJson(first));
+
+        KeyspaceServer migrated = servers.start(first, "--force-new-cluster");
+        awaitHealth(first);
+        String id = Long.toUnsignedString(migrated.self().id());
+        v3(first, "cluster/member/update", "{'ID':'" + id + "','peerURLs':['" + first.peerUrl() + "']}");
+        join();
+
+        for (Place place : List.of(first, second)) {
+            assertTrue(startsAsJson(place));
+            assertTrue(startsAsJson(place, "--compat=3.5"));
+            assertFalse(startsAsJson(place, "--compat=3.4"));
+            assertFalse(startsAsJson(place, "--log-format=console"));
+        }
+    }
+
+    @Test
+    void earlierMigrationAndEtcd34KeepTheTextLog() throws Exception {
+        OldData.unpack(OldData.RESTORED, root);
+        assertFalse(startsAsJson(first.withData(root.resolve("restored"))));
+
+        OldData.unpack(OldData.OF_ETCD_36, root);
+        first = first.withData(root.resolve("m"));
+        servers.start(first).close();
+        // As release 0.4.0 wrote it.
+        Path source = first.dataDir().resolve("member/source");
+        Files.writeString(source, Files.readString(source).replace("version=0306", "version=306"));
+        assertFalse(startsAsJson(first));
+    }
+
+    @Test
     void flagsOfAMigratedMemberDoNotTightenTheMode() throws Exception {
         OldData.unpack(OldData.OF_ETCD, root);
         first = first.withData(root.resolve("m1"));
@@ -282,6 +317,10 @@ class ClusterModeTest {
         KeyspaceServer server = servers.start(second, with("--join=" + first.clientUrl(), flags));
         awaitHealth(second);
         return server;
+    }
+
+    private static boolean startsAsJson(Place place, String... flags) throws StartFailure {
+        return LogFormat.startsAsJson(ServerConfig.parse(place.flags(flags), Map.of()));
     }
 
     private void enableAuth() throws Exception {

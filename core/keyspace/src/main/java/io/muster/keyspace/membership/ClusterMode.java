@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 ///
 /// @param version what the members report, or [#NO_SIGN]
 /// @param etcd3Syntax whether v2 requests are parsed as etcd 3 parses them
-/// @param tlsVersion the version whose TLS rules apply at least; 0 for none, or [#DUAL_TLS]
+/// @param tlsVersion the version whose TLS rules apply at least; 0 for none, [#DUAL_TLS] or [#JSON_LOG_TLS]
 /// @param caRequiresCertificate whether a trusted CA alone requires client certificates
 public record ClusterMode(
         Source source,
@@ -27,6 +27,10 @@ public record ClusterMode(
 
     /// The TLS rules between etcd 2 and 3: a CA alone requires a certificate for everything but v2's keys.
     public static final int DUAL_TLS = 299;
+
+    /// The TLS rules of etcd 3.5, in a cluster that keeps that etcd's JSON log. Earlier releases would reject another
+    /// field, but preserve this value and apply the same rules.
+    public static final int JSON_LOG_TLS = 399;
 
     /// The mode of a new cluster with a sign of etcd 2, and none of etcd 3.
     public static final ClusterMode DEFAULT = new ClusterMode(Source.SETTINGS, 203, false, 0, false, true);
@@ -63,6 +67,11 @@ public record ClusterMode(
     /// Whether no initial member had a sign of either version.
     public boolean isDual() {
         return version == NO_SIGN;
+    }
+
+    /// Whether the members log JSON unless their flags say otherwise.
+    public boolean hasJsonLog() {
+        return tlsVersion == JSON_LOG_TLS;
     }
 
     /// This mode without the parts that come from the lack of a sign. Only a new cluster may get those.

@@ -23,8 +23,13 @@ import java.util.stream.Stream;
 /// @param version the version of its cluster, as 304 for etcd 3.4 and 4 for etcd 0.4
 /// @param v3 what its v3 store held, as in [V3Survey#text]; empty when it held nothing
 /// @param complete whether that was imported too. This is format 2; takeovers of format 1 left it in etcd's files
-public record EtcdOrigin(int version, Exposure exposure, String v3, boolean complete) {
-    static final EtcdOrigin V04 = new EtcdOrigin(4, Exposure.NONE, "", false);
+/// @param jsonLog whether the members keep that etcd's JSON log, which releases before 0.5.0 did not. It is saved as a
+///     leading zero of the version, which those releases ignore
+public record EtcdOrigin(int version, Exposure exposure, String v3, boolean complete, boolean jsonLog) {
+    /// The first version that logs JSON by default.
+    public static final int JSON_BY_DEFAULT = 305;
+
+    static final EtcdOrigin V04 = new EtcdOrigin(4, Exposure.NONE, "", false, false);
 
     private static final int V2_OFF_BY_DEFAULT = 304;
     private static final Pattern TEXT =
@@ -86,7 +91,8 @@ public record EtcdOrigin(int version, Exposure exposure, String v3, boolean comp
         }
     }
 
-    static Optional<EtcdOrigin> saved(Path dataDir) throws IOException {
+    /// The origin that a migration or a restore has saved. Reads none of etcd's files.
+    public static Optional<EtcdOrigin> saved(Path dataDir) throws IOException {
         Optional<String> text = TakenOverDir.source(dataDir);
         return text.isPresent() ? Optional.of(parse(dataDir, text.get())) : Optional.empty();
     }
@@ -106,18 +112,24 @@ public record EtcdOrigin(int version, Exposure exposure, String v3, boolean comp
                 || !image.access().users().isEmpty()
                 || image.history().stream().anyMatch(slot -> slot.event() != null);
         boolean isV2Off = version >= DbHead.WITHOUT_V2 || (version >= V2_OFF_BY_DEFAULT && !usedV2);
-        return of(version, v3, isV2Off).withComplete(v3.problem().isEmpty() && (version >= 300 || !v3.isEmpty()));
+        return of(version, v3, isV2Off, version >= JSON_BY_DEFAULT)
+                .withComplete(v3.problem().isEmpty() && (version >= 300 || !v3.isEmpty()));
     }
 
     /// The origin of a member that is restored from a snapshot of etcd, which has only v3 data.
     public static EtcdOrigin ofSnapshot(BoltFile snapshot) throws IOException {
         int version = Math.max(300, DbHead.version(snapshot));
-        return new EtcdOrigin(version, version >= V2_OFF_BY_DEFAULT ? Exposure.V2_OFF : Exposure.NONE, "", true);
+        return new EtcdOrigin(
+                version,
+                version >= V2_OFF_BY_DEFAULT ? Exposure.V2_OFF : Exposure.NONE,
+                "",
+                true,
+                version >= JSON_BY_DEFAULT);
     }
 
     /// The same origin with or without its v3 data.
     public EtcdOrigin withComplete(boolean isComplete) {
-        return new EtcdOrigin(version, exposure, v3, isComplete);
+        return new EtcdOrigin(version, exposure, v3, isComplete, jsonLog);
     }
 
     /// Whether v3 data was left in etcd's files.
@@ -183,10 +195,11 @@ public record EtcdOrigin(int version, Exposure exposure, String v3, boolean comp
     }
 
     String toText() {
-        return "format=" + (complete ? 2 : 1) + "\nversion=" + version + "\nexposure=" + exposure + "\nv3=" + v3 + "\n";
+        return "format=" + (complete ? 2 : 1) + "\nversion=" + (jsonLog ? "0" : "") + version + "\nexposure=" + exposure
+                + "\nv3=" + v3 + "\n";
     }
 
-    private static EtcdOrigin of(int version, V3Survey v3, boolean isV2Off) {
+    private static EtcdOrigin of(int version, V3Survey v3, boolean isV2Off, boolean jsonLog) {
         Exposure exposure = Exposure.NONE;
         if (!v3.problem().isEmpty()) {
             exposure = Exposure.UNKNOWN;
@@ -195,7 +208,7 @@ public record EtcdOrigin(int version, Exposure exposure, String v3, boolean comp
         } else if (isV2Off) {
             exposure = Exposure.V2_OFF;
         }
-        return new EtcdOrigin(version, exposure, v3.text(), false);
+        return new EtcdOrigin(version, exposure, v3.text(), false, jsonLog);
     }
 
     // The member has served the v2 API since, and does not need etcd's files, so any of them may be gone.
@@ -204,11 +217,11 @@ public record EtcdOrigin(int version, Exposure exposure, String v3, boolean comp
         if (directory.hasDb()) {
             V3Survey v3 = V3Survey.of(directory, V3Survey.UNKNOWN);
             return Optional.of(of(
-                    v3.version() > 0 ? v3.version() : loggedVersion(directory).orElse(300), v3, false));
+                    v3.version() > 0 ? v3.version() : loggedVersion(directory).orElse(300), v3, false, false));
         }
         return directory.logs().isEmpty()
                 ? V04Directory.find(data.dataDir()).map(_ -> V04)
-                : loggedVersion(directory).map(version -> of(version, V3Survey.NONE, false));
+                : loggedVersion(directory).map(version -> of(version, V3Survey.NONE, false, false));
     }
 
     private static Optional<Integer> loggedVersion(EtcdDirectory directory) {
@@ -231,7 +244,8 @@ public record EtcdOrigin(int version, Exposure exposure, String v3, boolean comp
                         Integer.parseInt(values.group(2)),
                         Exposure.valueOf(values.group(3)),
                         values.group(4),
-                        values.group(1).equals("2")))
+                        values.group(1).equals("2"),
+                        values.group(2).matches("0\\d{3}")))
                 : Optional.empty();
     }
 

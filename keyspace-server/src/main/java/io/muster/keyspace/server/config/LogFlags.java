@@ -27,7 +27,8 @@ record LogFlags(FlagValues values) {
         boolean json = values.isGiven("log-format")
                 ? values.text("log-format").equals("json")
                 : values.text("logger").equals("zap") || values.dialect().isAtLeast(Dialect.V3_6);
-        return new LogSettings(debug, json, levels, outputs(), values.notices(), values.warnings());
+        boolean formatGiven = values.isGiven("log-format") || values.isGiven("logger");
+        return new LogSettings(debug, json, formatGiven, levels, outputs(), values.notices(), values.warnings());
     }
 
     private String levelName() {

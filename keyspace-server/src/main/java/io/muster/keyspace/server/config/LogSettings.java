@@ -6,6 +6,7 @@ import java.util.List;
 /// The settings of the log, and its first lines.
 ///
 /// @param json whether each line is an object
+/// @param formatGiven whether a flag has chosen the format, which otherwise may follow the cluster's mode
 /// @param levels the levels of single packages
 /// @param outputs `stderr`, `stdout` or files
 /// @param notices the used variables
@@ -13,6 +14,7 @@ import java.util.List;
 public record LogSettings(
         boolean debug,
         boolean json,
+        boolean formatGiven,
         PackageLevels levels,
         List<String> outputs,
         List<String> notices,
