@@ -12,7 +12,7 @@ import java.io.FileDescriptor;
 import java.io.PrintStream;
 import java.util.List;
 
-/// `etcdutl`: the commands of `etcdctl` that work on snapshot files, under the name that etcd 3.5 and 3.6 use.
+/// `etcdutl`: the commands of `etcdctl` that work on files, under the name that etcd 3.5 and 3.6 use.
 public final class Etcdutl {
     private static final Flag DATA_DIR = Flag.text("data-dir", "ignored");
     private static final Flag TIMEOUT = Flag.duration("timeout", "10s", "ignored; no command waits for a file lock");
@@ -51,10 +51,7 @@ public final class Etcdutl {
                         SnapshotVerbs.status(terminal),
                         SnapshotVerbs.restore(terminal)),
                 HashKvVerb.command(terminal),
-                refused(
-                        "defrag",
-                        List.of(DATA_DIR),
-                        "a member reclaims space while it serves; start it, and run etcdctl defrag"),
+                DefragVerb.command(terminal),
                 refused(
                         "migrate",
                         List.of(DATA_DIR, Flag.text("target-version", "ignored"), Flag.toggle("force", "ignored")),
@@ -63,7 +60,7 @@ public final class Etcdutl {
         V3Host host = new V3Host(System.getenv(), terminal, true);
         return new V3Program(
                         "etcdutl",
-                        "etcdutl works on snapshot files, without a running member.",
+                        "etcdutl works on snapshot files and data directories, without a running member.",
                         commands,
                         List.of(V3Options.WRITE_OUT, TIMEOUT),
                         host)

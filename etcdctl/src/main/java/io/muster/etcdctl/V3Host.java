@@ -109,6 +109,11 @@ final class V3Host implements Host {
     }
 
     @Override
+    public void defragment(String dataDir) throws CommandFailure {
+        DefragVerb.run(dataDir, terminal);
+    }
+
+    @Override
     public ExitCode run(List<String> program, Map<String, String> variables)
             throws CommandFailure, InterruptedException {
         return new ExitCode(start(program, variables).waitFor());

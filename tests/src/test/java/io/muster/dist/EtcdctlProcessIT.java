@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.muster.bench.Image;
 import io.muster.bench.StaticCluster;
+import io.muster.testing.OldData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -175,6 +177,40 @@ class EtcdctlProcessIT {
                 """);
 
         assertEquals(new Command(0, "OK\n\\x62\\x79\\x74\\x65\\x73\\x2f\\xff\\xc3\\xa9\n\\x00\\xfe\n", ""), result);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "LANG=xx_XX.UTF-8", "LC_ALL=C.UTF-8", "LANG=C.UTF-8 LC_TIME=xx_XX"})
+    void textIsUtf8OnAMachineWithoutLocales(String locale) throws IOException {
+        assumeTrue(shell("unshare --mount --map-root-user true").exitCode() == 0, "needs user namespaces");
+        Files.writeString(directory.resolve("script"), """
+                mount -t tmpfs none /usr/lib/locale || exit
+                ETCDCTL_API=2 $CTL set /size größe
+                WORD=groß ETCDCTL_API=2 $CTL lock /größe -- sh -c 'echo "$0 $WORD ${LC_ALL-unset} ${LOCPATH-unset}"' süß
+                ETCDCTL_API=3 $BIN/etcdctl --command-timeout=60s snapshot save größe.db >/dev/null 2>&1
+                ls größe.db
+                """);
+
+        Command result = shell("unset LANG LC_ALL LOCPATH; " + locale + " unshare --mount --map-root-user sh script");
+
+        String ownLocale = locale.startsWith("LC_ALL") ? "C.UTF-8" : "unset";
+        assertEquals(new Command(0, "größe\nsüß groß " + ownLocale + " unset\ngröße.db\n", ""), result);
+    }
+
+    @Test
+    void defragByRootLeavesAllFilesToTheirOwner() throws IOException {
+        assumeTrue(shell("id -u").output().equals("0\n"), "needs root");
+        OldData.unpack(OldData.OF_4DCD54F2, directory);
+
+        // The owner cannot enter the parent directory.
+        Command result = shell("""
+                chmod 700 . && chown -R 4321:4321 data && rm -f data/lock && touch started
+                $BIN/etcdutl defrag --data-dir "$PWD/data" || exit
+                find data/member/v3 -name 'MANIFEST-*' -newer started | wc -l
+                find data ! -user 4321 -o ! -group 4321
+                """);
+
+        assertEquals(new Command(0, "1\n", ""), result);
     }
 
     @Test

@@ -28,7 +28,7 @@ final class FlagReference {
             [node-agent](#node-agent), [coreos-cloudinit](#coreos-cloudinit), [etcdctl](#etcdctl), [fleetd](#fleetd),
             [fleetctl](#fleetctl), [locksmithd](#locksmithd) and [locksmithctl](#locksmithctl). Each program prints the
             same information with `--help`. `etcdutl` has the commands [snapshot status](#v3-snapshot-status),
-            [snapshot restore](#v3-snapshot-restore) and [hashkv](../use/etcdctl.md#etcdutl).""";
+            [snapshot restore](#v3-snapshot-restore), [hashkv and defrag](../use/etcdctl.md#etcdutl).""";
 
     /// Flags, variables, paths and placeholders, which Markdown must not interpret.
     private static final Pattern CODE = Pattern.compile(

@@ -85,6 +85,16 @@ public final class StoppedDir implements AutoCloseable {
         return DataDir.inspect(dataDir).orElseThrow();
     }
 
+    /// The last `--wal-dir` of the member; empty if its log is in the data directory.
+    public Optional<Path> walDir() throws IOException {
+        return LogLocation.saved(MemberDir.find(home, LogLocation.WAL_DIR));
+    }
+
+    /// The directory of the v3 store, which may not exist.
+    public Path v3() {
+        return MemberDir.find(home, "snap").resolveSibling("v3");
+    }
+
     public void saveAddresses(PendingAddresses addresses) throws IOException {
         addresses.save(
                 Objects.requireNonNull(MemberDir.identity(home).orElseThrow().getParent()));

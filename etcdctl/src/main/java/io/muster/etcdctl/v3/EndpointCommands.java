@@ -177,10 +177,10 @@ final class EndpointCommands {
 
     // One at a time, because etcd blocks a member meanwhile.
     static ExitCode defrag(Invocation run) throws CommandFailure, InterruptedException {
-        if (run.line().isGiven(StandardCommands.DATA_DIR)) {
-            throw Invocation.failure(
-                    Invocation.BAD_FEATURE,
-                    "--data-dir is not supported; start the member, and name it with --endpoints");
+        String dataDir = run.line().text(StandardCommands.DATA_DIR);
+        if (!dataDir.isEmpty()) {
+            run.host().defragment(dataDir);
+            return ExitCode.OK;
         }
         ExitCode code = ExitCode.OK;
         for (EndpointTarget target : endpoints(run)) {

@@ -40,6 +40,9 @@ public interface Host {
     /// @param proposal null for a lock
     FirstLock firstLock(Invocation run, @Nullable String proposal, long ttlSeconds) throws CommandFailure;
 
+    /// Defragments the data directory of a stopped member.
+    void defragment(String dataDir) throws CommandFailure;
+
     /// Runs a program without input, and returns its exit code.
     ExitCode run(List<String> program, Map<String, String> variables) throws CommandFailure, InterruptedException;
 

@@ -24,7 +24,7 @@ public final class StandardCommands {
     static final Flag LEARNER = Flag.toggle("learner", "add a member that does not vote");
     static final Flag CLUSTER = Flag.toggle("cluster", "use the client URLs of all members");
     static final Flag HASH_REV = Flag.number("rev", "last revision to hash; 0 for the current one");
-    static final Flag DATA_DIR = Flag.text("data-dir", "not supported; only running members are defragmented");
+    static final Flag DATA_DIR = Flag.text("data-dir", "defragment this stopped member's data directory instead");
     static final Flag TTL =
             Flag.number("ttl", "TTL of the lock's lease in seconds").withDefault("10");
     static final Flag LISTEN =
