@@ -15,7 +15,7 @@ final class EventHistory {
     private int size;
     private long length;
     private long lastIndex;
-    private boolean hadEvents;
+    private boolean used;
 
     EventHistory(int capacity) {
         if (capacity < 1) {
@@ -35,7 +35,7 @@ final class EventHistory {
         lastIndex = slot.index();
         ring[place(lastIndex)] = slot;
         size++;
-        hadEvents |= slot.event() != null;
+        used = used || slot.showsUse();
         length += slot.length();
         while (length > Store.HISTORY_LENGTH_MAX && size > 1) {
             forgetOldest();
@@ -70,7 +70,7 @@ final class EventHistory {
         return null;
     }
 
-    /// The slots in order, after a [HistorySlot#usageMark] if all events have been dropped.
+    /// The slots in order, after a [HistorySlot#usageMark] if all slots that showed a use have been dropped.
     List<HistorySlot> slots() {
         List<HistorySlot> slots = new ArrayList<>(size);
         for (long index = oldestIndex(); index <= lastIndex; index++) {
@@ -79,7 +79,7 @@ final class EventHistory {
                 slots.add(slot);
             }
         }
-        if (hadEvents && slots.stream().allMatch(slot -> slot.event() == null)) {
+        if (used && slots.stream().noneMatch(HistorySlot::showsUse)) {
             slots.addFirst(HistorySlot.usageMark(oldestIndex() - 1));
         }
         return slots;
@@ -92,7 +92,7 @@ final class EventHistory {
         size = 0;
         length = 0;
         lastIndex = slots.isEmpty() ? last : slots.getFirst().index() - 1;
-        hadEvents = false;
+        used = false;
         for (HistorySlot slot : slots) {
             add(slot);
             if (slot.isUsageMark()) {

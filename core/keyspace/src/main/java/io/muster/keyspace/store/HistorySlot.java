@@ -3,6 +3,7 @@ package io.muster.keyspace.store;
 import io.muster.keyspace.Action;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
+import io.muster.keyspace.LockKeys;
 import io.muster.keyspace.Node;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param event the event of this index; null when the index belongs to a change without an event
 public record HistorySlot(long index, @Nullable Event event) {
-    /// Marks a history that has lost all its events, which proves that clients have used the keyspace.
+    /// Marks a history that has lost all the slots that showed a [use][#showsUse] of the keyspace.
     ///
     /// It is the first slot of an image, and no watch gets it. Its event is a read, which no change produces.
     /// Releases before 0.4.0 load it as an ordinary event, so they also know that the keyspace was used.
@@ -20,9 +21,14 @@ public record HistorySlot(long index, @Nullable Event event) {
         return new HistorySlot(index, new Event(Action.GET, root, null, index));
     }
 
-    /// What remains of a history when the store skips to `index`: a [#usageMark] if it had any event.
+    /// What remains of a history when the store skips to `index`: a [#usageMark] if it showed a use.
     static List<HistorySlot> cleared(List<HistorySlot> history, long index) {
-        return history.stream().anyMatch(slot -> slot.event != null) ? List.of(usageMark(index)) : List.of();
+        return history.stream().anyMatch(HistorySlot::showsUse) ? List.of(usageMark(index)) : List.of();
+    }
+
+    /// Whether the slot proves that v2 clients have used the keyspace. A [companion][LockKeys] belongs to a v3 client.
+    boolean showsUse() {
+        return event != null && !LockKeys.isCompanion(event.node().key());
     }
 
     boolean isUsageMark() {

@@ -2,9 +2,12 @@ package io.muster.keyspace.store;
 
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
+import io.muster.keyspace.LockKeys;
 import io.muster.keyspace.Node;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -165,9 +168,29 @@ public final class Survey {
         return changes;
     }
 
-    /// Whether any key has ever changed, hidden or not. Restores keep this fact.
+    /// Whether any key but a [companion][LockKeys] has ever changed, hidden or not. Restores keep this fact.
     public boolean hasChanges() {
-        return history.get().stream().anyMatch(slot -> slot.event() != null);
+        return history.get().stream().anyMatch(HistorySlot::showsUse);
+    }
+
+    /// Whether the directories of locks and elections have a file that is not a [companion][LockKeys]. This takes
+    /// time in proportion to the number of their names.
+    public boolean hasLockEntries() {
+        Deque<Map.Entry<String, Tree>> left = new ArrayDeque<>();
+        for (Key directory : LockKeys.DIRECTORIES) {
+            if (Lookup.find(root, directory) instanceof Lookup.Found(Tree node)) {
+                left.add(Map.entry(directory.name(), node));
+            }
+        }
+        while (!left.isEmpty()) {
+            Map.Entry<String, Tree> next = left.remove();
+            if (next.getValue() instanceof Tree.Directory directory) {
+                left.addAll(directory.children().entrySet());
+            } else if (!LockKeys.isCompanionName(next.getKey())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     // A cursor must fit in a URL. The last code point sorts after every continuation of a shortened one.

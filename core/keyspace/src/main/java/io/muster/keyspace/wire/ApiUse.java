@@ -35,7 +35,9 @@ public record ApiUse(String version, List<Fact> facts) {
         /// Some user has one password for both APIs.
         SHARED_USER,
         /// Beside such a user, another name has a different password in each API.
-        NAMESAKES
+        NAMESAKES,
+        /// The cluster is dual, and the member counts no [companion][io.muster.keyspace.LockKeys] as a use of v2.
+        DUAL
     }
 
     public ApiUse {

@@ -1,6 +1,7 @@
 package io.muster.member.users;
 
 import io.muster.keyspace.Key;
+import io.muster.keyspace.LockKeys;
 import io.muster.keyspace.store.Survey;
 
 /// What the v2 keyspace shows of its clients.
@@ -15,8 +16,9 @@ public final class V2Use {
                 > (survey.find(OWN_KEYS).isPresent() ? 1 : 0);
     }
 
-    /// Whether it has such keys, or has had any.
+    /// Whether it has such keys, or has had any. The [companions][LockKeys] of v3 locks do not count, nor do the
+    /// directories that they leave behind. The locks of v2 clients count through the history.
     public static boolean hasHadKeys(Survey survey) {
-        return hasKeys(survey) || survey.hasChanges();
+        return hasKeys(survey.without(LockKeys.DIRECTORIES)) || survey.hasChanges() || survey.hasLockEntries();
     }
 }
