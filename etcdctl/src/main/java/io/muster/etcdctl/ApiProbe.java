@@ -25,7 +25,9 @@ final class ApiProbe {
     private static final HttpResponse NO_RESPONSE = new HttpResponse("", 0, Map.of(), new byte[0]);
 
     private final Cluster cluster;
+    private final Cluster slowCalls;
     private final HttpResponse members;
+    private final HttpResponse version;
     private final ApiUse use;
 
     /// Whether an API has a key.
@@ -37,9 +39,24 @@ final class ApiProbe {
 
     /// @param members the response to [EndpointSync#MEMBERS]
     ApiProbe(Cluster cluster, HttpResponse members) throws CommandFailure {
+        this(cluster, cluster.waitingAtLeast(V3_TIMEOUT), members);
+    }
+
+    private ApiProbe(Cluster cluster, Cluster slowCalls, HttpResponse members) throws CommandFailure {
         this.cluster = cluster;
+        this.slowCalls = slowCalls;
         this.members = members;
-        this.use = isExact() ? ApiUse.read(members.header(ApiUse.HEADER)) : assumed();
+        this.version = isExact() || !hasResponded() ? NO_RESPONSE : ask(slowCalls, HttpRequest.get("/version"));
+        this.use = isExact() ? ApiUse.read(members.header(ApiUse.HEADER)) : assumed(version.text());
+    }
+
+    /// A probe with a client that already has v3's timeouts, which the user may have shortened.
+    static ApiProbe forV3Line(Cluster cluster, HttpResponse members) throws CommandFailure {
+        return new ApiProbe(cluster, cluster, members);
+    }
+
+    static ApiProbe forV3Line(Cluster cluster) throws CommandFailure {
+        return forV3Line(cluster, ask(cluster, EndpointSync.MEMBERS));
     }
 
     /// Asks the cluster. One that does not respond counts as an etcd 2.
@@ -58,12 +75,14 @@ final class ApiProbe {
 
     boolean servesOnlyGrpc() {
         return (members.status() == 421 && members.text().contains("gRPC"))
-                || members.header("content-type").startsWith("application/grpc");
+                || members.header("content-type").startsWith("application/grpc")
+                // Every etcd serves /version, but its grpc-proxy does not.
+                || (members.status() == 404 && version.status() == 404);
     }
 
-    /// Whether the endpoints serve v2, and it is in use.
-    boolean offersUsedV2() {
-        return members.status() == 200 && use.usesV2();
+    /// Whether the endpoints serve v2, and it is in use or the cluster is dual.
+    boolean needsV2Lock() {
+        return members.status() == 200 && (use.usesV2() || use.has(Fact.DUAL));
     }
 
     ApiUse use() {
@@ -151,11 +170,7 @@ final class ApiProbe {
     }
 
     // Another server may have keys in each API that its version has.
-    private ApiUse assumed() throws CommandFailure {
-        String body = members.status() == 0
-                ? ""
-                : ask(cluster.waitingAtLeast(V3_TIMEOUT), HttpRequest.get("/version"))
-                        .text();
+    private static ApiUse assumed(String body) {
         String field = "\"etcdserver\":\"";
         int start = body.indexOf(field) + field.length();
         String version = body.contains(field) ? body.substring(start).split("\"", -1)[0] : "";
@@ -168,9 +183,7 @@ final class ApiProbe {
     }
 
     private HttpResponse call(String path, String json) throws CommandFailure {
-        return ask(
-                cluster.waitingAtLeast(V3_TIMEOUT),
-                HttpRequest.json("POST", path, Utf8.encode(json)).harmlessTwice());
+        return ask(slowCalls, HttpRequest.json("POST", path, Utf8.encode(json)).harmlessTwice());
     }
 
     // The command itself reports an outage.

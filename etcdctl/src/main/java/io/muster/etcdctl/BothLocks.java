@@ -40,7 +40,9 @@ final class BothLocks {
         ApiUse use = probe.use();
         // Without a response, the v2 lock has been lost, but a late renewal could revive it.
         boolean unknown = !probe.hasResponded() && v3.options().sync();
-        return unknown || use.usesV3() || use.isAtLeast3(0) ? new SecondLock(v3.open("lock")) : null;
+        return unknown || use.usesV3() || use.isAtLeast3(0) || use.has(ApiUse.Fact.DUAL)
+                ? new SecondLock(v3.open("lock"))
+                : null;
     }
 
     /// Waits for the second lock. Returns false if both must be released and acquired again.

@@ -21,7 +21,10 @@ final class EndpointSync {
     private EndpointSync() {}
 
     /// @param reply the response to [#MEMBERS]
-    static void run(Cluster cluster, HttpResponse reply) throws CommandFailure {
+    /// @param keepsResponder whether the endpoint that sent it stays the first choice even if no member publishes
+    // it
+    static void run(Cluster cluster, HttpResponse reply, boolean keepsResponder) throws CommandFailure {
+        Endpoint responder = cluster.preferred();
         try {
             List<Endpoint> learned = reply.status() == 200 ? published(reply) : peersOf04(cluster);
             if (learned.isEmpty()) {
@@ -30,6 +33,9 @@ final class EndpointSync {
                         "etcd cluster has no published client endpoints.\n"
                                 + "Try '--no-sync' if you want to access non-published client endpoints("
                                 + cluster.list(",") + ").\nError:  client: no endpoints available");
+            }
+            if (keepsResponder && learned.stream().noneMatch(each -> each.url().equals(responder.url()))) {
+                learned.add(responder);
             }
             cluster.replaceEndpoints(learned);
         } catch (ClusterUnavailable e) {

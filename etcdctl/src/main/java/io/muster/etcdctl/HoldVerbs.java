@@ -6,6 +6,7 @@ import io.muster.common.flags.Arguments;
 import io.muster.common.flags.Flag;
 import io.muster.common.net.Deadline;
 import io.muster.keyspace.Key;
+import io.muster.keyspace.LockKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +85,7 @@ record HoldVerbs(
         List<String> words = words(line, 1, "give the lock a name");
         return new HoldVerbs(
                 "the lock " + words.getFirst(),
-                named("/locks", words.getFirst()),
+                named(LockKeys.LOCKS.path(), words.getFirst()),
                 who(),
                 true,
                 ttl(line),
@@ -100,7 +101,7 @@ record HoldVerbs(
         try {
             return new HoldVerbs(
                     (proposal == null ? "the lock " : "the election ") + name,
-                    named(proposal == null ? "/locks" : "/elections", name),
+                    named((proposal == null ? LockKeys.LOCKS : LockKeys.ELECTIONS).path(), name),
                     proposal == null ? who() : proposal,
                     proposal == null,
                     Duration.ofSeconds(Math.clamp(ttlSeconds, TTL_SECONDS_MIN, TTL_SECONDS_MAX)),
@@ -128,7 +129,7 @@ record HoldVerbs(
 
     private static Subcommand elect(Arguments line, Terminal terminal) throws CommandFailure {
         List<String> words = words(line, 1, "name the election, and a value that tells others who leads");
-        Key directory = named("/elections", words.getFirst());
+        Key directory = named(LockKeys.ELECTIONS.path(), words.getFirst());
         if (words.size() == 1) {
             return new Leader(words.getFirst(), directory);
         }

@@ -4,6 +4,7 @@ import io.muster.client.Cluster;
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
 import io.muster.etcdctl.v3.SecondLock;
+import io.muster.etcdctl.v3.V3Options;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Node;
 import java.time.Duration;
@@ -93,6 +94,8 @@ record Recipes(
     }
 
     private RetryingClient client(WaitLimit limit) {
-        return client().until(limit.retryEnd(options.totalTimeout()));
+        // Like etcdctl 3, a bare lock waits for a quorum without limit.
+        Duration firstContact = v3 != null && v3.isBare() ? V3Options.LONGEST : options.totalTimeout();
+        return new RetryingClient(cluster, terminal, firstContact).until(limit.retryEnd(options.totalTimeout()));
     }
 }

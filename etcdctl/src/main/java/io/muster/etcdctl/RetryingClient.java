@@ -20,7 +20,7 @@ import java.time.Duration;
 final class RetryingClient {
     static final Duration PAUSE = Duration.ofMillis(200);
     private static final Duration OUTAGE_MAX = Duration.ofSeconds(60);
-    private static final Duration REPORT_AFTER = Duration.ofSeconds(3);
+    static final Duration REPORT_AFTER = Duration.ofSeconds(3);
 
     private final Cluster cluster;
     private final Terminal terminal;

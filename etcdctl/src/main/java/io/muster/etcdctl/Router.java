@@ -1,14 +1,17 @@
 package io.muster.etcdctl;
 
 import io.muster.client.Cluster;
+import io.muster.client.ClusterUnavailable;
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
 import io.muster.common.flags.Arguments;
 import io.muster.common.flags.Arguments.BadFlag;
 import io.muster.common.flags.Flag;
 import io.muster.common.flags.FlagScanner;
+import io.muster.common.net.Deadline;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.etcdctl.v3.V3Program;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +25,9 @@ final class Router {
 
     // The verbs of these groups count their arguments themselves, with the messages of 2.3.8.
     private static final Set<String> SELF_CHECKING = Set.of("member", "user", "role", "auth");
+
+    // etcdctl 3 waits for a member without limit in these commands.
+    private static final Set<String> WAITING = Set.of("lock", "elect", "watch");
 
     // As in the v2 commands of etcdctl 3.4.
     private static final ExitCode UNKNOWN_COMMAND = new ExitCode(3);
@@ -97,14 +103,14 @@ final class Router {
     }
 
     // A misplaced option of a v2 line must not make it act on v3's keys or users.
-    private boolean isV3(BadFlag rejected) {
+    private boolean isV3(BadFlag rejected) throws InterruptedException {
         return mayBeV3() && (v3Program().accepts(args, rejected) || clusterMeansV3(false));
     }
 
     /// Whether to run a line that v2 rejects as v3.
     ///
     /// @param despiteV2 whether to do so even if the cluster uses both APIs
-    private boolean clusterMeansV3(boolean despiteV2) {
+    private boolean clusterMeansV3(boolean despiteV2) throws InterruptedException {
         if (!mayBeV3() || !v3Program().parses(args)) {
             return false;
         }
@@ -117,14 +123,24 @@ final class Router {
         }
         try (Invocation run = v3Program().open(args)) {
             Cluster cluster = run.options().cluster(run.options().endpoints());
-            ApiProbe probe = ApiProbe.of(cluster);
+            ApiProbe probe = ApiProbe.forV3Line(
+                    cluster, MemberWait.await(cluster, retryEnd(run), asked -> GrpcOnly.is(asked, run), terminal));
             return probe.demandsV3()
-                    || (!probe.hasResponded() && GrpcOnly.is(cluster, run))
                     || probe.suggestsV3()
                     || (despiteV2 && probe.use().usesV3());
-        } catch (CommandFailure e) {
+        } catch (ClusterUnavailable | CommandFailure e) {
             return false;
         }
+    }
+
+    private Deadline retryEnd(Invocation run) throws CommandFailure {
+        // Missing arguments are an error in both APIs, which is not worth a wait.
+        if (run.words().isEmpty()) {
+            return Deadline.in(Duration.ZERO);
+        }
+        return WAITING.contains(v3Program().path(args)) && !run.options().hasTimeout()
+                ? Deadline.NONE
+                : Deadline.in(run.options().commandTimeout());
     }
 
     private Target unknown(String word, ExitCode codeOfV2) throws CommandFailure {

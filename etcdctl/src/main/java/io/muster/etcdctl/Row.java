@@ -3,11 +3,14 @@ package io.muster.etcdctl;
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
 import io.muster.keyspace.Command;
+import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Key;
+import io.muster.keyspace.LockKeys;
 import io.muster.keyspace.Node;
 import io.muster.keyspace.WatchRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 
 /// Those who want the same thing, each with a key in one directory. Who has the oldest has the thing; its index grows
 /// from one holder to the next.
@@ -19,9 +22,19 @@ record Row(RetryingClient client, Key directory, Terminal terminal) {
 
     /// Takes a place, and waits until it is the first.
     Presence awaitTurn(HoldVerbs wanted) throws CommandFailure, InterruptedException {
-        var creation = new Command.CreateInOrder(directory, false, wanted.value(), wanted.ttl());
+        return awaitTurn(wanted, false);
+    }
+
+    /// The same with a [companion][LockKeys], which leaves v2 unused.
+    Presence awaitTurnAsCompanion(HoldVerbs wanted) throws CommandFailure, InterruptedException {
+        return awaitTurn(wanted, true);
+    }
+
+    private Presence awaitTurn(HoldVerbs wanted, boolean companion) throws CommandFailure, InterruptedException {
         while (true) {
-            RetryingClient.Result created = client.send(creation);
+            RetryingClient.Result created = companion
+                    ? createCompanion(wanted)
+                    : client.send(new Command.CreateInOrder(directory, false, wanted.value(), wanted.ttl()));
             Presence place = Presence.of(client, created, wanted.ttl());
             boolean first = false;
             try {
@@ -34,6 +47,18 @@ record Row(RetryingClient client, Key directory, Terminal terminal) {
             if (first) {
                 return place;
             }
+        }
+    }
+
+    private RetryingClient.Result createCompanion(HoldVerbs wanted) throws CommandFailure, InterruptedException {
+        while (true) {
+            Key key = LockKeys.companion(directory, ThreadLocalRandom.current().nextLong());
+            RetryingClient.Result created = client.send(new Command.Create(key, false, wanted.value(), wanted.ttl()));
+            if (!created.isRefusal(ErrorCode.KEY_EXISTS)) {
+                return created;
+            }
+            // An attempt whose response was lost has created the entry, at an unknown time.
+            client.send(new Command.Delete(key, false, false));
         }
     }
 

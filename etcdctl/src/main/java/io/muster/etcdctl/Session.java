@@ -7,19 +7,23 @@ import io.muster.client.ExitCode;
 import io.muster.client.TlsOptions;
 import io.muster.client.socket.HttpResponse;
 import io.muster.common.net.Deadline;
-import io.muster.etcdctl.v3.Invocation;
 import io.muster.keyspace.WatchRequest;
 import io.muster.keyspace.wire.ApiUse;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The run of one command against one cluster.
 final class Session {
+    // The dial timeout of etcdctl 3. Its command timeout equals v2's total timeout.
+    private static final Duration V3_FAILOVER = Duration.ofSeconds(2);
+
     private final GlobalOptions options;
     private final Terminal terminal;
     private final Cluster cluster;
     private final boolean ownsProcess;
     private final @Nullable V3Line v3;
+    private final boolean bare;
     // Empty if the line is for v2 whatever the cluster has.
     private Optional<ApiUse> use = Optional.empty();
 
@@ -30,7 +34,8 @@ final class Session {
         this.ownsProcess = ownsProcess;
         this.options = options;
         this.terminal = terminal;
-        this.cluster = new Cluster(
+        this.bare = v3 != null && v3.isBare();
+        Cluster ofV2 = new Cluster(
                 options.endpoints(),
                 options.timeout(),
                 options.tls(),
@@ -39,6 +44,9 @@ final class Session {
                 options.debug()
                         ? (request, endpoint) -> terminal.printError("cURL Command: " + request.asCurl(endpoint))
                         : Cluster.Trace.NONE);
+        this.cluster = bare
+                ? ofV2.failingOverAfter(options.timeout().compareTo(V3_FAILOVER) > 0 ? options.timeout() : V3_FAILOVER)
+                : ofV2;
     }
 
     /// The last step of [Router#choose], for a valid v2 line. It also syncs the endpoints if the line stays v2.
@@ -48,9 +56,9 @@ final class Session {
             return new Target.V2(this, subcommand);
         }
         debug("start to sync cluster using endpoints(", ",", ")");
-        HttpResponse members = askMembers(subcommand.retryEnd(options.totalTimeout()));
+        HttpResponse members = askMembers(subcommand);
         if (v3 == null || v3.hasV2Option()) {
-            sync(members);
+            sync(members, subcommand);
             return new Target.V2(this, subcommand);
         }
         ApiChoice choice = new ApiChoice(subcommand, v3);
@@ -58,7 +66,7 @@ final class Session {
         if (choice.isV3(probe)) {
             return new Target.V3Form(v3, subcommand, probe.demandsV3());
         }
-        sync(members);
+        sync(members, subcommand);
         use = probe.isExact() ? Optional.of(probe.use()) : Optional.empty();
         return choice.v2OrBoth(this, probe);
     }
@@ -77,35 +85,33 @@ final class Session {
         return v3 != null && new ApiChoice(subcommand, v3).isV3(ApiProbe.of(cluster));
     }
 
-    private void sync(HttpResponse members) throws CommandFailure {
-        EndpointSync.run(cluster, members);
+    private void sync(HttpResponse members, Subcommand subcommand) throws CommandFailure {
+        // Behind a published port, a bare lock would wait for ever for URLs that it cannot reach.
+        EndpointSync.run(cluster, members, bare && subcommand instanceof HoldVerbs);
         debug("got endpoints(", ",", ") after sync");
         debug("Cluster-Endpoints: ", ", ", "");
     }
 
-    private HttpResponse askMembers(Deadline retryEnd) throws CommandFailure, InterruptedException {
+    private HttpResponse askMembers(Subcommand subcommand) throws CommandFailure, InterruptedException {
         boolean mayBeGrpc = v3 != null && !v3.hasV2Option() && !v3.hasV2Credentials();
-        while (true) {
-            try {
-                return cluster.ask(EndpointSync.MEMBERS);
-            } catch (ClusterUnavailable e) {
-                if (mayBeGrpc && v3 != null && e.wasCutOff()) {
-                    mayBeGrpc = false;
-                    try (Invocation run = v3.openForCluster()) {
-                        if (GrpcOnly.is(cluster, run)) {
-                            return GrpcOnly.RESPONSE;
-                        }
-                    }
-                }
-                if (retryEnd.hasPassed()) {
-                    throw options.urlWarning().isPresent()
-                            ? new CommandFailure(
-                                    ExitCode.BAD_ARGUMENTS, options.urlWarning().get())
-                            : e.asError(ExitCode.NO_CONNECTION);
-                }
-                Thread.sleep(RetryingClient.PAUSE);
-            }
+        try {
+            return MemberWait.await(cluster, retryEnd(subcommand), mayBeGrpc ? v3 : null, terminal);
+        } catch (ClusterUnavailable e) {
+            throw options.urlWarning().isPresent()
+                    ? new CommandFailure(
+                            ExitCode.BAD_ARGUMENTS, options.urlWarning().get())
+                    : e.asError(ExitCode.NO_CONNECTION);
         }
+    }
+
+    private Deadline retryEnd(Subcommand subcommand) {
+        if (!bare) {
+            return subcommand.retryEnd(options.totalTimeout());
+        }
+        // etcdctl 3 waits without limit in these commands.
+        return subcommand instanceof HoldVerbs || subcommand instanceof Subcommand.Watch
+                ? Deadline.NONE
+                : Deadline.in(options.totalTimeout());
     }
 
     TlsOptions tls() {
@@ -136,7 +142,9 @@ final class Session {
     }
 
     Recipes recipes() {
-        return new Recipes(cluster, options, terminal, ownsProcess, v3);
+        // The renewals of a short TTL need v2's faster failover.
+        return new Recipes(
+                bare ? cluster.failingOverAfter(options.timeout()) : cluster, options, terminal, ownsProcess, v3);
     }
 
     DataDirCommands dataDirs() {

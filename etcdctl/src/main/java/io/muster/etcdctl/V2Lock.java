@@ -8,9 +8,11 @@ import io.muster.etcdctl.v3.Invocation;
 import io.muster.etcdctl.v3.Tenure;
 import io.muster.etcdctl.v3.V3Options;
 import io.muster.keyspace.Command;
+import io.muster.keyspace.wire.ApiUse.Fact;
 import org.jspecify.annotations.Nullable;
 
-/// Adds the v2 lock to a v3 lock when the user has not chosen an API, and v2 is in use. See [BothLocks].
+/// Adds the v2 lock to a v3 lock when the user has not chosen an API, and v2 is in use or the cluster is dual.
+/// See [BothLocks].
 final class V2Lock implements FirstLock {
     private final V3Options options;
     private final @Nullable HoldVerbs wanted;
@@ -27,7 +29,11 @@ final class V2Lock implements FirstLock {
 
     @Override
     public void acquire() throws CommandFailure, InterruptedException {
-        if (wanted == null || !probe().offersUsedV2()) {
+        if (wanted == null) {
+            return;
+        }
+        ApiProbe probe = probe();
+        if (!probe.needsV2Lock()) {
             return;
         }
         // v3's user may be unknown in v2, where the role guest may suffice.
@@ -39,7 +45,8 @@ final class V2Lock implements FirstLock {
         if (denied) {
             warn("v2 denies access", wanted);
         } else {
-            turn = new Row(client, wanted.directory(), terminal).awaitTurn(wanted);
+            Row row = new Row(client, wanted.directory(), terminal);
+            turn = probe.use().has(Fact.V2_KEYS) ? row.awaitTurn(wanted) : row.awaitTurnAsCompanion(wanted);
         }
     }
 
@@ -60,7 +67,7 @@ final class V2Lock implements FirstLock {
         if (!probe.hasResponded() || probe.servesOnlyGrpc()) {
             warn("the endpoints serve only gRPC", wanted);
         }
-        return !probe.offersUsedV2();
+        return !probe.needsV2Lock();
     }
 
     @Override
@@ -71,7 +78,7 @@ final class V2Lock implements FirstLock {
     }
 
     private ApiProbe probe() throws CommandFailure {
-        return ApiProbe.of(options.cluster(options.endpoints(), null));
+        return ApiProbe.forV3Line(options.cluster(options.endpoints(), null));
     }
 
     private RetryingClient client(@Nullable Credentials user) throws CommandFailure {

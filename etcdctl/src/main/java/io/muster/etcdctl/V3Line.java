@@ -1,5 +1,6 @@
 package io.muster.etcdctl;
 
+import io.muster.client.Cluster;
 import io.muster.client.CommandFailure;
 import io.muster.client.Credentials;
 import io.muster.client.ExitCode;
@@ -25,10 +26,16 @@ record V3Line(
         GlobalOptions options,
         Map<String, String> env,
         Terminal terminal,
-        boolean ownsProcess) {
+        boolean ownsProcess)
+        implements MemberWait.GrpcCheck {
     /// The key, lock or election, as typed.
     String subject() {
         return words.getFirst();
+    }
+
+    /// Whether etcdctl 3 would read the whole line and its variables, so that its waiting times apply.
+    boolean isBare() {
+        return !hasV2Option && !GlobalOptions.hasV2Variable(env);
     }
 
     boolean hasV2Credentials() {
@@ -70,9 +77,11 @@ record V3Line(
         return program().open(List.of(command, "--", subject()));
     }
 
-    /// The connection of a v3 command without arguments.
-    Invocation openForCluster() throws CommandFailure {
-        return program().open(List.of("member", "list"));
+    @Override
+    public boolean servesOnlyGrpc(Cluster cluster) throws CommandFailure {
+        try (Invocation run = program().open(List.of("member", "list"))) {
+            return GrpcOnly.is(cluster, run);
+        }
     }
 
     private V3Program program() {

@@ -97,16 +97,30 @@ public final class LockCommands {
     private static ExitCode whileHeld(Invocation run, @Nullable String proposal, long ttl, Holder holder)
             throws CommandFailure, CallFailure {
         ByteString value = proposal == null ? ByteString.EMPTY : GoText.bytes(proposal);
+        boolean warned = false;
         try {
             while (true) {
-                try (FirstLock first = run.host().firstLock(run, proposal, ttl)) {
+                // The lease comes before the v2 lock, so that v2 is not probed until a member responds.
+                try (FirstLock first = run.host().firstLock(run, proposal, ttl);
+                        LeaseSession session = LeaseSession.grant(run.client(), ttl)) {
                     first.acquire();
-                    try (LeaseSession session = LeaseSession.grant(run.client(), ttl)) {
-                        RangeResponse own = Objects.requireNonNull(acquire(run, session, value, Deadline.NONE));
-                        if (first.protects(session)) {
-                            return holder.use(session, own);
-                        }
+                    if (!session.loss().isEmpty()) {
+                        continue;
                     }
+                    RangeResponse own = Objects.requireNonNull(acquire(run, session, value, Deadline.NONE));
+                    if (first.protects(session)) {
+                        return holder.use(session, own);
+                    }
+                } catch (CallFailure e) {
+                    // etcdctl 3 waits for the cluster without limit.
+                    if (!e.isTransient() || e.lacksV3() || run.options().hasTimeout()) {
+                        throw e;
+                    }
+                    if (!warned) {
+                        warned = true;
+                        run.host().printError("waiting for a member: " + e.text());
+                    }
+                    Thread.sleep(CommandRetries.PAUSE);
                 }
             }
         } catch (InterruptedException e) {

@@ -60,7 +60,7 @@ public final class V3Options {
     private static final Flag DEBUG = Flag.toggle("debug", "print each request's type and endpoint");
 
     // Sums of timeouts must fit in nanoseconds, and a connection timeout in an int of milliseconds.
-    private static final Duration LONGEST = Duration.ofDays(20);
+    public static final Duration LONGEST = Duration.ofDays(20);
 
     public static final List<Flag> FLAGS = List.of(
             ENDPOINTS,
@@ -164,6 +164,11 @@ public final class V3Options {
     /// Whether the user chose the command timeout.
     public boolean hasCommandTimeout() {
         return line.isGiven(COMMAND_TIMEOUT);
+    }
+
+    /// Whether the user chose the command timeout or the dial timeout.
+    public boolean hasTimeout() {
+        return hasCommandTimeout() || line.isGiven(DIAL_TIMEOUT);
     }
 
     /// An HTTP client with the same TLS settings and credentials.

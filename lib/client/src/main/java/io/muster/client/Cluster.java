@@ -34,6 +34,7 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
     private final Duration totalTimeout;
     private final @Nullable Credentials credentials;
     private final Trace trace;
+    private boolean waitsWithoutFailover;
     private volatile Failover<Endpoint, CommandFailure> failover;
     private @Nullable TlsContexts contexts;
 
@@ -62,16 +63,28 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
 
     /// The same client with timeouts of at least this length. It starts at the endpoint that responded last.
     public Cluster waitingAtLeast(Duration time) {
-        Cluster patient = new Cluster(
-                endpoints(),
+        return copy(
                 timeout.compareTo(time) > 0 ? timeout : time,
-                tls,
                 totalTimeout.compareTo(time) > 0 ? totalTimeout : time,
-                credentials,
-                trace);
+                waitsWithoutFailover);
+    }
+
+    /// The same client, which leaves an endpoint after this time only if another endpoint can take the request. A sole
+    /// endpoint, and a change that has been sent, get the total timeout.
+    public Cluster failingOverAfter(Duration time) {
+        return copy(time, totalTimeout, true);
+    }
+
+    private Cluster copy(Duration perEndpoint, Duration total, boolean waits) {
+        Cluster copy = new Cluster(endpoints(), perEndpoint, tls, total, credentials, trace);
         Failover<Endpoint, CommandFailure> own = failover;
-        patient.failover = new Failover<>(own.endpoints(), own.preferredIndex(), patient);
-        return patient;
+        copy.failover = new Failover<>(own.endpoints(), own.preferredIndex(), copy);
+        copy.waitsWithoutFailover = waits;
+        return copy;
+    }
+
+    private Duration endpointTimeout(boolean repeatable) {
+        return waitsWithoutFailover && (!repeatable || endpoints().size() == 1) ? totalTimeout : timeout;
     }
 
     public List<Endpoint> endpoints() {
@@ -195,7 +208,8 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
             if (download != null) {
                 exchange.downloadTo(download);
             }
-            Deadline headBefore = request.longPoll() ? Deadline.NONE : deadline(timeout, request);
+            Deadline headBefore =
+                    request.longPoll() ? Deadline.NONE : deadline(endpointTimeout(request.idempotent()), request);
             String authorization = credentials == null ? "" : credentials.header();
             byte[] bytes = request.bytes(endpoint.authority(), endpoint.path(), "muster-etcdctl", authorization);
             return exchange.run(endpoint.authority(), bytes, headBefore, allBefore);
@@ -227,7 +241,7 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
         }
         // Reading files must not use up the member's time.
         SSLSocketFactory secure = endpoint.secure() ? secureSockets() : null;
-        Deadline limit = Deadline.in(timeout).earlier(deadline);
+        Deadline limit = Deadline.in(endpointTimeout(true)).earlier(deadline);
         try {
 
             return Connection.of(

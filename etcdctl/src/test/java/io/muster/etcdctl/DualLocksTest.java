@@ -1,0 +1,182 @@
+package io.muster.etcdctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.keyspace.server.RunningServer;
+import io.muster.keyspace.server.config.Etcd2Signs;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// `lock` and `elect` without `ETCDCTL_API`, on a dual cluster.
+@Tag("integration")
+class DualLocksTest {
+    private final String url = "http://127.0.0.1:" + Ports.free();
+    private final Map<String, String> bare = Map.of("ETCDCTL_ENDPOINTS", url);
+
+    @TempDir
+    private Path directory;
+
+    private @Nullable RunningServer server;
+
+    @AfterEach
+    void stop() {
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "none, lock job, /locks/job/",
+        "v2, lock job, /locks/job/",
+        "v3, lock job, job/",
+        "none, lock job --command-timeout=60s, job/",
+        "none, elect job a, /elections/job/",
+        "v2, elect job a, /elections/job/",
+        "v3, elect job a, job/"
+    })
+    void nameIsHeldInBothApis(String data, String line, String printed) throws Exception {
+        start(url);
+        switch (data) {
+            case "v2" -> assertEquals(0, v2("set a 1").exitCode());
+            case "v3" -> assertEquals(0, v3("put a 1").exitCode());
+            default -> {}
+        }
+        String rival = line.startsWith("lock") ? "lock -n job true" : "elect -n job b true";
+        try (var holder = new BackgroundCommand(bare, line)) {
+            holder.awaitOutput(printed);
+            assertTrue(holder.out().startsWith(printed), holder.out());
+
+            assertEquals(1, v3Contenders());
+            assertTrue(v2(rival).err().startsWith("gave up waiting"));
+            assertEquals(0, holder.terminate().exitCode());
+        }
+        assertEquals(0, v3Contenders());
+        assertEquals(0, v2(rival).exitCode());
+    }
+
+    @Test
+    void programOnANewClusterMakesAV3ClientWait() throws Exception {
+        start(url);
+        Path ran = directory.resolve("ran");
+        try (var holder = new BackgroundCommand(bare, "lock job sleep 600")) {
+            Eventually.await("the v3 key", () -> v3Contenders() == 1);
+            try (var waiter = new BackgroundCommand(LiveMember.env(url), "lock job touch " + ran)) {
+                Eventually.await("the second contender", () -> v3Contenders() == 2);
+                assertFalse(Files.exists(ran));
+                v2("rm --recursive /locks/job");
+
+                assertEquals(4, holder.end().exitCode());
+                assertEquals(0, waiter.end().exitCode());
+                assertTrue(Files.exists(ran));
+            }
+        }
+    }
+
+    @Test
+    void v2EntryOfAV3LockLeavesV2Unused() throws Exception {
+        start(url);
+        v3("put a 1");
+        for (String line : List.of("lock job", "elect job a", "lock job")) {
+            try (var holder = new BackgroundCommand(bare, line)) {
+                holder.awaitOutput("job/");
+                assertTrue(holder.out().startsWith("job/"), holder.out());
+                assertTrue(run("member list").out().contains(", started, "));
+                holder.terminate();
+            }
+        }
+        enableV3Authentication();
+
+        assertNotEquals(0, v2("set anonymous 1").exitCode());
+        assertEquals(new CommandLine(0, "", ""), run("--user root:pw lock job true"));
+    }
+
+    @Test
+    void v2LockKeepsV2Open() throws Exception {
+        start(url);
+        v3("put a 1");
+        assertEquals(0, run("lock job true").exitCode());
+        assertEquals(0, v2("lock job true").exitCode());
+        enableV3Authentication();
+
+        assertEquals(0, v2("lock job true").exitCode());
+    }
+
+    @Test
+    void lockWaitsForAMemberBehindAPublishedPort() throws Exception {
+        try (var waiter = new BackgroundCommand(bare, "lock job true")) {
+            waiter.awaitError("waiting for a member");
+            start("http://127.0.0.1:" + Ports.free());
+
+            assertEquals(0, waiter.end().exitCode());
+        }
+    }
+
+    @Test
+    void v3LockOutlastsTheCommandTimeoutUnlessItIsSet() throws Exception {
+        try (var waiter = new BackgroundCommand(bare, "--hex lock job true")) {
+            assertEquals(1, run("--command-timeout=1s lock job true").exitCode());
+            waiter.awaitError("waiting for a member");
+            start(url);
+
+            assertEquals(0, waiter.end().exitCode());
+        }
+    }
+
+    private void start(String advertised) throws Exception {
+        String peer = "http://127.0.0.1:" + Ports.free();
+        server = RunningServer.start(ServerConfig.parse(
+                List.of(
+                        "--data-dir=" + directory.resolve("data"),
+                        "--listen-client-urls=" + url,
+                        "--advertise-client-urls=" + advertised,
+                        "--listen-peer-urls=" + peer,
+                        "--initial-advertise-peer-urls=" + peer),
+                Map.of(Etcd2Signs.PROGRAM, "etcd")));
+        Eventually.await("v3", () -> v3("get none").exitCode() == 0);
+        Eventually.await("published client URLs", () -> v3("member list").out().contains(advertised));
+    }
+
+    private void enableV3Authentication() {
+        for (String line : List.of("user add root:pw", "user grant-role root root", "auth enable")) {
+            assertEquals(0, v3(line).exitCode(), line);
+        }
+    }
+
+    private long v3Contenders() {
+        return v3("get job/ --prefix --keys-only")
+                .out()
+                .lines()
+                .filter(line -> !line.isEmpty())
+                .count();
+    }
+
+    private CommandLine run(String line) throws Exception {
+        try (var command = new BackgroundCommand(bare, line)) {
+            return command.end();
+        }
+    }
+
+    private CommandLine v2(String line) {
+        return CommandLine.run(Map.of("ETCDCTL_API", "2", "ETCDCTL_ENDPOINTS", url), "", List.of(line.split(" ", -1)));
+    }
+
+    private CommandLine v3(String line) {
+        return CommandLine.run(LiveMember.env(url), "", List.of(line.split(" ", -1)));
+    }
+}
