@@ -14,6 +14,7 @@ import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.PutResponse;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -61,6 +63,14 @@ class V3RetriesTest {
             assertEquals(exitCode, result.exitCode(), result.err());
         } finally {
             member.shutdownNow();
+        }
+    }
+
+    @Test
+    void commandTimeoutEndsTheWaitForARefusedConnection() throws Exception {
+        String line = "get k --dial-timeout 1h --command-timeout 100ms --endpoints 127.0.0.1:" + Ports.free();
+        try (var command = new BackgroundCommand(Map.of(), line)) {
+            assertEquals(1, command.end().exitCode());
         }
     }
 

@@ -100,7 +100,8 @@ final class CommandRetries implements RetryPolicy<CallFailure> {
     public int begin(int preferred) {
         attempts++;
         if (attempts == 1) {
-            end = Deadline.in(timeout.plus(options.dialTimeout()));
+            // Every endpoint is tried once in any case, but no further round may outlast the user's timeout.
+            end = Deadline.in(options.hasCommandTimeout() ? timeout : timeout.plus(options.dialTimeout()));
         }
         reasons.clear();
         return preferred;
