@@ -17,6 +17,10 @@ import java.util.function.Consumer;
 
 /// How a cluster gets its mode, and what a member with given flags makes of it.
 final class ModeRules {
+    private static final String DUAL_ADVICE = ". If all clients are for etcd 3, start every member with --compat=3.5:"
+            + " /health then has etcd 3's body, and etcdctl prefers v3 while v2 is unused. With ETCDCTL_API=3, etcdctl"
+            + " always uses v3 instead of guessing the API";
+
     private ModeRules() {}
 
     /// The mode that a member without data asks for.
@@ -131,7 +135,7 @@ final class ModeRules {
                 .map(text -> " (here, " + text + ")")
                 .orElse("");
         return start + (emulation.dual() ? " with the v2 API of etcd 2.3" : "") + ", because " + reason(mode) + sign
-                + "; --compat overrides this";
+                + (emulation.dual() ? DUAL_ADVICE : "; --compat overrides this");
     }
 
     private static Emulation.V2Api v2Api(ServerConfig config, ClusterMode mode) {

@@ -54,6 +54,18 @@ class DualModeTest {
     }
 
     @Test
+    void logSaysHowToEndTheGuessing() throws Exception {
+        ServerConfig plain = ServerConfig.parse(List.of(), AS_ETCD);
+        ClusterMode dual = ModeRules.ofSettings(plain);
+        String line = ModeRules.describe(plain, dual);
+
+        assertTrue(line.contains("--compat=3.5") && line.contains("ETCDCTL_API=3"), line);
+        assertEquals(
+                "emulating etcd 3.5, because --compat is set",
+                ModeRules.describe(ServerConfig.parse(List.of("--compat=3.5"), AS_ETCD), dual));
+    }
+
+    @Test
     void signsOfEtcd2KeepItsMode() throws Exception {
         for (String sign : List.of(
                 "--debug",
