@@ -1,7 +1,6 @@
 package io.muster.common.admission;
 
 import java.util.IdentityHashMap;
-import java.util.Map;
 
 /// What one client connection holds of the budgets that all connections share. Thread-safe.
 ///
@@ -15,7 +14,7 @@ public interface ConnectionShares {
 
     /// The shares of a new HTTP/2 connection.
     static ConnectionShares create() {
-        Map<Budget, Budget> shares = new IdentityHashMap<>(8);
+        IdentityHashMap<Budget, Budget> shares = new IdentityHashMap<>(8);
         return budget -> {
             synchronized (shares) {
                 return shares.computeIfAbsent(budget, Budget::newShare);
