@@ -34,6 +34,8 @@ public final class Defragmentation {
         NOT_MIGRATED
     }
 
+    /// Defragments the store in a data directory.
+    ///
     /// @throws UnusableDataDir with the cause and the remedy
     public static Outcome run(Path dataDir) throws IOException {
         Optional<UnmigratedData> etcd = UnmigratedData.find(dataDir);
