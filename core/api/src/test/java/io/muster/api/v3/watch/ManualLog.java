@@ -128,12 +128,12 @@ public final class ManualLog implements V3Log {
 
     @Override
     public CompletableFuture<Result<OptionalLong>> leaderTtl(long lease) {
-        throw new UnsupportedOperationException();
+        return CompletableFuture.completedFuture(Result.of(OptionalLong.empty()));
     }
 
     @Override
     public void serveTtls(LongFunction<CompletableFuture<Result<Long>>> ttls) {
-        throw new UnsupportedOperationException();
+        // This member has no followers.
     }
 
     @Override
