@@ -3,6 +3,7 @@ package io.muster.api.v3.lease;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.common.admission.Budget;
+import io.muster.common.admission.ConnectionShares;
 import io.muster.grpc.v3.LeaseKeepAliveRequest;
 import io.muster.grpc.v3.LeaseKeepAliveResponse;
 import io.muster.mvcc.api.Result;
@@ -14,9 +15,11 @@ import java.util.function.Function;
 /// One LeaseKeepAlive call. Clients renew all their leases on one stream, so requests run together. Responses keep
 /// their order.
 final class KeepAliveStream implements V3Requests<LeaseKeepAliveRequest> {
-    private static final int IN_FLIGHT = 256;
+    static final int IN_FLIGHT = 256;
 
     private final Budget shared;
+    private final RenewalWindows windows;
+    private final Object connection;
     private final V3Responses<LeaseKeepAliveResponse> responses;
     private final Function<LeaseKeepAliveRequest, CompletableFuture<Result<LeaseKeepAliveResponse>>> renew;
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -27,9 +30,13 @@ final class KeepAliveStream implements V3Requests<LeaseKeepAliveRequest> {
     /// @param shared the requests in flight on all streams. Beyond it, each stream has one at a time.
     KeepAliveStream(
             Budget shared,
+            RenewalWindows windows,
+            ConnectionShares shares,
             V3Responses<LeaseKeepAliveResponse> responses,
             Function<LeaseKeepAliveRequest, CompletableFuture<Result<LeaseKeepAliveResponse>>> renew) {
-        this.shared = shared;
+        this.shared = shares.of(shared);
+        this.windows = windows;
+        this.connection = shares.equals(ConnectionShares.NONE) ? this : shares;
         this.responses = responses;
         this.renew = renew;
     }
@@ -38,11 +45,13 @@ final class KeepAliveStream implements V3Requests<LeaseKeepAliveRequest> {
     public CompletionStage<Void> take(LeaseKeepAliveRequest request) {
         boolean counted = shared.enter();
         boolean full = inFlight.incrementAndGet() >= IN_FLIGHT || !counted;
-        sent = sent.thenCombine(renew.apply(request), (open, result) -> open && send(result));
+        CompletableFuture<Void> turn = windows.enter(connection);
+        var renewal = turn.thenCompose(_ -> renew.apply(request)).whenComplete((_, _) -> windows.leave(connection));
+        sent = sent.thenCombine(renewal, (open, result) -> open && send(result));
         if (counted) {
             var _ = sent.whenComplete((_, _) -> shared.leave());
         }
-        return full ? sent.thenAccept(_ -> {}) : CompletableFuture.allOf();
+        return full ? sent.thenAccept(_ -> {}) : turn;
     }
 
     @Override

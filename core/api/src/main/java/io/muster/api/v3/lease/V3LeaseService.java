@@ -48,6 +48,7 @@ public final class V3LeaseService implements V3Service {
 
     private final V3Context context;
     private final LeaseTimers timers = new LeaseTimers();
+    private final RenewalWindows windows = new RenewalWindows(KeepAliveStream.IN_FLIGHT);
     private final Budget keepAlives;
     private final Budget leases;
     private final LeaseTracker tracker;
@@ -98,7 +99,11 @@ public final class V3LeaseService implements V3Service {
                         LeaseKeepAliveResponse.getDefaultInstance(),
                         Requires.USER,
                         (responses, call) -> new KeepAliveStream(
-                                call.client().shares().of(keepAlives), responses, request -> keepAlive(request, call))),
+                                keepAlives,
+                                windows,
+                                call.client().shares(),
+                                responses,
+                                request -> keepAlive(request, call))),
                 new V3Method.Unary<>(
                         NAME + "LeaseTimeToLive",
                         LeaseTimeToLiveRequest.getDefaultInstance(),
