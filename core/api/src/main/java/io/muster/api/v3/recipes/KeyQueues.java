@@ -82,7 +82,7 @@ public final class KeyQueues {
         boolean inSteps = update && value.size() > context.settings().maxRequestBytes() / 8;
         return kv.txn(QueueKeys.enqueue(name, lease, value, update && !inSteps), call)
                 .thenCompose(result -> result.then(enqueued -> inSteps && !enqueued.getSucceeded()
-                        ? update(Waiter.found(enqueued, 0).getFirst(), lease, value, call)
+                        ? update(Waiter.ownKey(enqueued), lease, value, call)
                                 .thenApply(updated -> updated.map(_ -> enqueued))
                         : CompletableFuture.completedFuture(result)));
     }
@@ -110,7 +110,7 @@ public final class KeyQueues {
         Waiter(ByteString name, TxnResponse enqueued, V3Error lost, V3Call call) {
             this.name = name;
             this.enqueuedAt = enqueued.getHeader().getRevision();
-            this.own = found(enqueued, enqueued.getResponsesCount() - 2).getFirst();
+            this.own = ownKey(enqueued);
             this.lost = lost;
             this.call = call;
             this.waits = new EventWaits(context, watches, call, null);
@@ -118,24 +118,29 @@ public final class KeyQueues {
 
         /// The response is not kept, because the key of the head may be large and no budget covers it.
         CompletableFuture<Result<Head>> start(TxnResponse enqueued) {
-            KeyValue head = found(enqueued, enqueued.getResponsesCount() - 1).getFirst();
-            if (head.getCreateRevision() != own.getCreateRevision()) {
-                look();
-            } else if (enqueued.getSucceeded() && waits.hasEnded()) {
-                leave(V3Error.CANCELLED);
-            } else {
+            boolean held = !enqueued.getSucceeded()
+                    && found(enqueued, enqueued.getResponsesCount() - 2)
+                                    .getFirst()
+                                    .getCreateRevision()
+                            == own.getCreateRevision();
+            if (held) {
                 succeed(enqueued);
+            } else {
+                // This member has just applied the transaction, so its state is new enough.
+                look(false);
             }
             return outcome;
         }
 
-        /// One linearizable read tells both that no key is ahead and that the own one still exists.
-        private void look() {
+        /// One read tells both that no key is ahead and that the own one still exists.
+        private void look(boolean linearizable) {
             TxnRequest request = QueueKeys.predecessor(name, own.getKey(), own.getCreateRevision());
             var _ = context.read(
                             call.identity(),
-                            true,
-                            view -> view.read(request, call.identity(), ResponseMemory.UNLIMITED))
+                            linearizable,
+                            view -> waits.hasEnded()
+                                    ? V3Error.CANCELLED.<TxnResponse>result()
+                                    : view.read(request, call.identity(), ResponseMemory.UNLIMITED))
                     .thenAccept(result -> {
                         switch (waits.hasEnded() ? V3Error.CANCELLED.<TxnResponse>result() : result) {
                             case Result.Ok<TxnResponse> ok -> saw(ok.value());
@@ -161,7 +166,7 @@ public final class KeyQueues {
                             if (result instanceof Result.Failed<Boolean> failed) {
                                 failed(failed.error());
                             } else {
-                                look();
+                                look(true);
                             }
                         });
             }
@@ -170,7 +175,7 @@ public final class KeyQueues {
         /// A change of leader does not cost the place in the queue.
         private void failed(V3Error error) {
             if (error.code() == V3Error.Code.UNAVAILABLE && !error.equals(V3Error.STOPPED)) {
-                context.scheduler().after(RETRY.toNanos(), this::look);
+                context.scheduler().after(RETRY.toNanos(), () -> look(true));
             } else {
                 leave(error);
             }
@@ -185,6 +190,10 @@ public final class KeyQueues {
         private void leave(V3Error error) {
             var _ = kv.txn(QueueKeys.dequeue(own.getKey(), own.getCreateRevision()), call)
                     .whenComplete((_, _) -> outcome.complete(error.result()));
+        }
+
+        private static KeyValue ownKey(TxnResponse enqueued) {
+            return found(enqueued, enqueued.getResponsesCount() - 1).getFirst();
         }
 
         private static List<KeyValue> found(TxnResponse response, int index) {

@@ -26,7 +26,8 @@ final class QueueKeys {
                 .setLimit(1);
     }
 
-    /// Adds a key unless it exists. The last two responses are that key and the head of the queue.
+    /// Adds a key unless it exists. The last response is that key. If the key existed, the head of the queue comes
+    /// before it. A new key finds its place by a later read, because sorting a long queue would hold up all writes.
     ///
     /// @param update whether an existing key gets the value
     static TxnRequest enqueue(ByteString name, long lease, ByteString value, boolean update) {
@@ -43,12 +44,7 @@ final class QueueKeys {
                     .setRequestTxn(TxnRequest.newBuilder().addCompare(differs).addSuccess(put)));
         }
         RequestOp own = keys(RangeRequest.newBuilder().setKey(key));
-        RequestOp head = keys(first(name));
-        return txn.addSuccess(own)
-                .addSuccess(head)
-                .addFailure(own)
-                .addFailure(head)
-                .build();
+        return txn.addSuccess(own).addFailure(keys(first(name))).addFailure(own).build();
     }
 
     /// Reads the key just ahead in the queue. It does not succeed if the own key is gone.
