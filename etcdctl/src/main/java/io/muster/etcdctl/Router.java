@@ -37,6 +37,7 @@ final class Router {
     private final Terminal terminal;
     private final boolean ownsProcess;
     private boolean copiesDataDir;
+    private String responder = "";
 
     Router(List<String> args, Map<String, String> env, Terminal terminal, boolean ownsProcess) {
         this.args = args;
@@ -86,7 +87,7 @@ final class Router {
     }
 
     private V3Program v3Program() {
-        return V3Verbs.program(terminal, new V3Host(env, terminal, ownsProcess));
+        return V3Verbs.program(terminal, new V3Host(env, terminal, ownsProcess, responder));
     }
 
     private boolean mayBeV3() {
@@ -122,9 +123,10 @@ final class Router {
             return false;
         }
         try (Invocation run = v3Program().open(args)) {
-            Cluster cluster = run.options().cluster(run.options().endpoints());
+            Cluster cluster = run.options().cluster(run.options().endpoints()).racing();
             ApiProbe probe = ApiProbe.forV3Line(
                     cluster, MemberWait.await(cluster, retryEnd(run), asked -> GrpcOnly.is(asked, run), terminal));
+            responder = cluster.preferred().url();
             return probe.demandsV3()
                     || probe.suggestsV3()
                     || (despiteV2 && probe.use().usesV3());
@@ -225,7 +227,7 @@ final class Router {
                 || (path.equals("elect")
                         && subcommand instanceof HoldVerbs hold
                         && !hold.program().isEmpty());
-        V3Line v3 = new V3Line(args, line.words(), onlyV2, options, env, terminal, ownsProcess);
+        V3Line v3 = new V3Line(args, line.words(), onlyV2, options, env, terminal, ownsProcess, responder);
         return !onlyV2 && hasV3Variable()
                 ? new Target.V3Form(v3, subcommand, true)
                 : new Session(options, terminal, ownsProcess, v3).choose(subcommand);
@@ -246,7 +248,7 @@ final class Router {
             Operands.refuseSurplus(line, operands.max(), leaf.name());
             GlobalOptions options = GlobalOptions.read(line.after(globals), env, terminal);
             Subcommand subcommand = leaf.reader().read(line, terminal);
-            V3Line v3 = new V3Line(args, line.words(), false, options, env, terminal, ownsProcess);
+            V3Line v3 = new V3Line(args, line.words(), false, options, env, terminal, ownsProcess, responder);
             return ApiChoice.isInBoth(subcommand)
                     && new Session(options, terminal, ownsProcess, v3).choosesV3(subcommand);
         } catch (BadFlag e) {

@@ -9,20 +9,16 @@ import io.muster.client.socket.HttpResponse;
 import io.muster.common.net.Deadline;
 import io.muster.keyspace.WatchRequest;
 import io.muster.keyspace.wire.ApiUse;
-import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The run of one command against one cluster.
 final class Session {
-    // The dial timeout of etcdctl 3. Its command timeout equals v2's total timeout.
-    private static final Duration V3_FAILOVER = Duration.ofSeconds(2);
-
     private final GlobalOptions options;
     private final Terminal terminal;
     private final Cluster cluster;
     private final boolean ownsProcess;
-    private final @Nullable V3Line v3;
+    private @Nullable V3Line v3;
     private final boolean bare;
     // Empty if the line is for v2 whatever the cluster has.
     private Optional<ApiUse> use = Optional.empty();
@@ -44,9 +40,8 @@ final class Session {
                 options.debug()
                         ? (request, endpoint) -> terminal.printError("cURL Command: " + request.asCurl(endpoint))
                         : Cluster.Trace.NONE);
-        this.cluster = bare
-                ? ofV2.failingOverAfter(options.timeout().compareTo(V3_FAILOVER) > 0 ? options.timeout() : V3_FAILOVER)
-                : ofV2;
+        // The total timeout equals the command timeout of etcdctl 3.
+        this.cluster = bare ? ofV2.racing() : ofV2;
     }
 
     /// The last step of [Router#choose], for a valid v2 line. It also syncs the endpoints if the line stays v2.
@@ -61,6 +56,7 @@ final class Session {
             sync(members, subcommand);
             return new Target.V2(this, subcommand);
         }
+        v3 = v3.startingAt(cluster.preferred().url());
         ApiChoice choice = new ApiChoice(subcommand, v3);
         ApiProbe probe = new ApiProbe(cluster, members);
         if (choice.isV3(probe)) {
@@ -142,9 +138,7 @@ final class Session {
     }
 
     Recipes recipes() {
-        // The renewals of a short TTL need v2's faster failover.
-        return new Recipes(
-                bare ? cluster.failingOverAfter(options.timeout()) : cluster, options, terminal, ownsProcess, v3);
+        return new Recipes(cluster, options, terminal, ownsProcess, v3);
     }
 
     DataDirCommands dataDirs() {

@@ -27,10 +27,16 @@ final class V3Host implements Host {
     private final Map<String, String> env;
     private final Terminal terminal;
     private final boolean ownsProcess;
+    private final String responder;
     private @Nullable SignalRelay signals;
 
     /// @param ownsProcess false when the command runs inside another program
     V3Host(Map<String, String> env, Terminal terminal, boolean ownsProcess) {
+        this(env, terminal, ownsProcess, "");
+    }
+
+    V3Host(Map<String, String> env, Terminal terminal, boolean ownsProcess, String responder) {
+        this.responder = responder;
         this.env = env;
         this.terminal = terminal;
         this.ownsProcess = ownsProcess;
@@ -80,6 +86,11 @@ final class V3Host implements Host {
             // Without /proc, Java's decoding is the best there is.
         }
         return value;
+    }
+
+    @Override
+    public String responder() {
+        return responder;
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.Map;
 /// @param args the line as typed
 /// @param words its arguments, as v2 has read them
 /// @param hasV2Option whether it has an option that v3 lacks, and so must remain v2
+/// @param responder the URL of the endpoint to try first; empty for the first one given
 record V3Line(
         List<String> args,
         List<String> words,
@@ -26,8 +27,13 @@ record V3Line(
         GlobalOptions options,
         Map<String, String> env,
         Terminal terminal,
-        boolean ownsProcess)
+        boolean ownsProcess,
+        String responder)
         implements MemberWait.GrpcCheck {
+    V3Line startingAt(String url) {
+        return new V3Line(args, words, hasV2Option, options, env, terminal, ownsProcess, url);
+    }
+
     /// The key, lock or election, as typed.
     String subject() {
         return words.getFirst();
@@ -111,6 +117,6 @@ record V3Line(
             variables.putIfAbsent(
                     "ETCDCTL_COMMAND_TIMEOUT", options.totalTimeout().toMillis() + "ms");
         }
-        return new V3Host(variables, terminal, ownsProcess);
+        return new V3Host(variables, terminal, ownsProcess, responder);
     }
 }

@@ -82,9 +82,9 @@ class SlowMemberTest {
     }
 
     @Test
-    void hangingEndpointLeavesTimeForTheNext() throws Exception {
+    void hangingEndpointsLeaveTimeForTheNext() throws Exception {
         try (var hanging = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            String urls = "http://127.0.0.1:" + hanging.getLocalPort() + "," + url;
+            String urls = ("http://127.0.0.1:" + hanging.getLocalPort() + ",").repeat(4) + url;
 
             assertEquals(new CommandLine(0, "1\n", ""), run(Map.of("ETCDCTL_ENDPOINTS", urls), "get a"));
         }

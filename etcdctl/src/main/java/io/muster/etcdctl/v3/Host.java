@@ -51,4 +51,7 @@ public interface Host {
     /// @param what the lock's name in messages
     ExitCode supervise(List<String> program, Map<String, String> variables, String what, Tenure tenure)
             throws CommandFailure, InterruptedException;
+
+    /// The URL of the endpoint that responded while the API was chosen; empty for none.
+    String responder();
 }

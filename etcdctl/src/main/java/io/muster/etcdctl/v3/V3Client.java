@@ -42,6 +42,12 @@ public final class V3Client implements AutoCloseable {
         Credentials user = options.credentials();
         var login = user == null ? null : new EtcdAccess.Login(user.user(), user.password());
         this.client = new EtcdClient(new EtcdAccess(uris, options.contexts()::reloaded, login, options.limits()));
+        client.prefer(Math.max(0, urls.indexOf(options.responder())));
+    }
+
+    /// The URL of the endpoint at which the next call starts.
+    public String preferredUrl() {
+        return urls.get(client.preferred());
     }
 
     /// Calls the method that takes this request, within the command timeout.

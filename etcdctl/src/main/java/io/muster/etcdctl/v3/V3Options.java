@@ -272,6 +272,11 @@ public final class V3Options {
         }
     }
 
+    /// See [Host#responder].
+    String responder() {
+        return host.responder();
+    }
+
     /// Whether `ETCDCTL_API` is unset.
     boolean isApiUnchosen() {
         return host.variable("ETCDCTL_API").isEmpty();

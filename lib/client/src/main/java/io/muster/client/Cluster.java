@@ -34,7 +34,7 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
     private final Duration totalTimeout;
     private final @Nullable Credentials credentials;
     private final Trace trace;
-    private boolean waitsWithoutFailover;
+    private boolean racing;
     private volatile Failover<Endpoint, CommandFailure> failover;
     private @Nullable TlsContexts contexts;
 
@@ -66,25 +66,35 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
         return copy(
                 timeout.compareTo(time) > 0 ? timeout : time,
                 totalTimeout.compareTo(time) > 0 ? totalTimeout : time,
-                waitsWithoutFailover);
+                racing);
     }
 
-    /// The same client, which leaves an endpoint after this time only if another endpoint can take the request. A sole
-    /// endpoint, and a change that has been sent, get the total timeout.
-    public Cluster failingOverAfter(Duration time) {
-        return copy(time, totalTimeout, true);
+    /// The same client, which gives every response the total timeout. So that an endpoint that hangs costs no time, an
+    /// idempotent request also goes to the other endpoints after a short delay.
+    public Cluster racing() {
+        return copy(timeout, totalTimeout, true);
     }
 
-    private Cluster copy(Duration perEndpoint, Duration total, boolean waits) {
+    /// Starts the next request at the endpoint with this URL, if there is one.
+    public void prefer(String url) {
+        Failover<Endpoint, CommandFailure> own = failover;
+        for (int i = 0; i < own.endpoints().size(); i++) {
+            if (own.endpoints().get(i).url().equals(url)) {
+                own.prefer(i);
+            }
+        }
+    }
+
+    private Cluster copy(Duration perEndpoint, Duration total, boolean races) {
         Cluster copy = new Cluster(endpoints(), perEndpoint, tls, total, credentials, trace);
         Failover<Endpoint, CommandFailure> own = failover;
         copy.failover = new Failover<>(own.endpoints(), own.preferredIndex(), copy);
-        copy.waitsWithoutFailover = waits;
+        copy.racing = races;
         return copy;
     }
 
-    private Duration endpointTimeout(boolean repeatable) {
-        return waitsWithoutFailover && (!repeatable || endpoints().size() == 1) ? totalTimeout : timeout;
+    private boolean isRaced(HttpRequest request) {
+        return racing && request.idempotent() && !request.longPoll();
     }
 
     public List<Endpoint> endpoints() {
@@ -126,7 +136,10 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
 
     /// The first answer of any member, whatever its content.
     public HttpResponse ask(HttpRequest request) throws ClusterUnavailable, CommandFailure {
-        return failover.ask(request, request.longPoll() ? Deadline.NONE : deadline(totalTimeout, request));
+        Deadline end = request.longPoll() ? Deadline.NONE : deadline(totalTimeout, request);
+        return isRaced(request) && endpoints().size() > 1
+                ? new Race(failover, this, request, end).run()
+                : failover.ask(request, end);
     }
 
     /// Like [#ask], without a time limit, for a body of any size. With status 200, the body goes to a stream.
@@ -204,12 +217,12 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
     private HttpResponse exchange(
             Endpoint endpoint, HttpRequest request, Deadline allBefore, @Nullable OutputStream download)
             throws IOException, CommandFailure {
-        try (HttpExchange exchange = new HttpExchange(dial(endpoint, allBefore))) {
+        try (HttpExchange exchange = new HttpExchange(dial(endpoint, request, allBefore))) {
             if (download != null) {
                 exchange.downloadTo(download);
             }
             Deadline headBefore =
-                    request.longPoll() ? Deadline.NONE : deadline(endpointTimeout(request.idempotent()), request);
+                    request.longPoll() ? Deadline.NONE : deadline(racing ? totalTimeout : timeout, request);
             String authorization = credentials == null ? "" : credentials.header();
             byte[] bytes = request.bytes(endpoint.authority(), endpoint.path(), "muster-etcdctl", authorization);
             return exchange.run(endpoint.authority(), bytes, headBefore, allBefore);
@@ -234,14 +247,17 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
         return TlsRefusal.of(failure).map(cause -> TlsAdvice.of(cause, Reason.of(failure), hasSecret, "this machine"));
     }
 
-    private Connection dial(Endpoint endpoint, Deadline deadline) throws MemberUnreachable, CommandFailure {
+    private Connection dial(Endpoint endpoint, HttpRequest request, Deadline deadline)
+            throws MemberUnreachable, CommandFailure {
         // Also for URLs from a member list or a redirect.
         if (!tls.objection(endpoint).isEmpty()) {
             throw new MemberUnreachable(tls.objection(endpoint));
         }
         // Reading files must not use up the member's time.
         SSLSocketFactory secure = endpoint.secure() ? secureSockets() : null;
-        Deadline limit = Deadline.in(endpointTimeout(true)).earlier(deadline);
+        // Endpoints that are tried in turn must leave time for the next.
+        boolean mayWait = isRaced(request) || (racing && endpoints().size() == 1);
+        Deadline limit = Deadline.in(mayWait ? totalTimeout : timeout).earlier(deadline);
         try {
 
             return Connection.of(

@@ -33,6 +33,10 @@ public final class Failover<T, E extends Exception> {
         return preferred.get();
     }
 
+    void prefer(int index) {
+        preferred.set(index);
+    }
+
     /// The endpoint at which the next request starts.
     public T preferred() {
         return endpoints.get(preferred.get());

@@ -107,9 +107,13 @@ final class CallMultiplexer implements FrameSocket.Listener {
         return closed;
     }
 
+    synchronized boolean isConnecting() {
+        return !established && refusal == null;
+    }
+
     /// Waits for the handshake; empty if it succeeded.
     synchronized Optional<Unreachable> awaitReady(Deadline end) throws InterruptedException {
-        while (!established && refusal == null) {
+        while (isConnecting()) {
             if (!await(end)) {
                 return Optional.of(new Unreachable("i/o timeout", false));
             }

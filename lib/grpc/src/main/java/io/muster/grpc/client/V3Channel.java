@@ -97,13 +97,6 @@ public final class V3Channel implements AutoCloseable {
                 new EtcdAccess.Limits(timeout, timeout, keepalive, keepalive)));
     }
 
-    /// Connects, unless there is a connection. After the timeout, the attempt continues in the background.
-    ///
-    /// @return empty once the connection is ready
-    public Optional<Unreachable> connect(Duration timeout) throws InterruptedException {
-        return connection().awaitReady(Deadline.in(timeout));
-    }
-
     /// Calls the unary method that takes this type of request, on another thread.
     public CompletableFuture<Reply> call(Message request) {
         return CompletableFuture.supplyAsync(
@@ -193,7 +186,8 @@ public final class V3Channel implements AutoCloseable {
         return HeaderCodec.encode(fields);
     }
 
-    private synchronized CallMultiplexer connection() {
+    /// The current connection. Without one, this begins to connect.
+    synchronized CallMultiplexer connection() {
         if (connections.isEmpty() || !(closed || connections.getLast().takesCalls())) {
             CallMultiplexer next = new CallMultiplexer(access.limits());
             if (closed) {

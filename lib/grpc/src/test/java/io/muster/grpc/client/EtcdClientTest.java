@@ -19,6 +19,7 @@ import io.muster.grpc.v3.RangeResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +44,9 @@ class EtcdClientTest {
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final List<URI> urls = new ArrayList<>();
     private final List<Server> members = List.of(start("a"), start("b"));
+
+    private Duration headStart = TIMEOUT;
+    private Duration timeout = TIMEOUT;
 
     EtcdClientTest() throws IOException {}
 
@@ -93,6 +97,24 @@ class EtcdClientTest {
     }
 
     @Test
+    void hungMemberIsOvertakenButNotByOneThatHasFailed() throws IOException {
+        try (var hung = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            urls.set(0, URI.create("http://127.0.0.1:" + hung.getLocalPort()));
+            urls.add(urls.getFirst());
+            headStart = Duration.ZERO;
+            timeout = Duration.ofSeconds(5);
+            try (EtcdClient client = client(null, DOWN)) {
+                var reply = client.range(RANGE).join();
+
+                assertEquals(
+                        GrpcReply.refuse(Code.UNAVAILABLE, "no answer from " + urls.getFirst() + ": i/o timeout"),
+                        reply);
+                assertEquals(List.of("range b"), calls);
+            }
+        }
+    }
+
+    @Test
     void onlyACachedTokenIsRenewedAndOnlyOnce() {
         var rejected = GrpcReply.refuse(Code.UNAUTHENTICATED, "bad token");
         try (EtcdClient client = client(USER, Status.OK, BAD_TOKEN, BAD_TOKEN, Status.OK, BAD_TOKEN)) {
@@ -117,13 +139,15 @@ class EtcdClientTest {
 
     private EtcdClient client(EtcdAccess.@Nullable Login login, Status... results) {
         script.addAll(List.of(results));
-        return new EtcdClient(new EtcdAccess(
-                urls,
-                () -> {
-                    throw new AssertionError("no member uses TLS");
-                },
-                login,
-                new EtcdAccess.Limits(TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT)));
+        return new EtcdClient(
+                new EtcdAccess(
+                        urls,
+                        () -> {
+                            throw new AssertionError("no member uses TLS");
+                        },
+                        login,
+                        new EtcdAccess.Limits(TIMEOUT, timeout, TIMEOUT, TIMEOUT)),
+                headStart);
     }
 
     private Server start(String name) throws IOException {

@@ -3,6 +3,7 @@ package io.muster.grpc.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.muster.common.net.Deadline;
 import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,7 +41,7 @@ class FrameSocketTest {
                 ServerSocket next = listen("::1", port);
                 V3Channel channel = V3Channel.plain("http://localhost:" + port, Duration.ofSeconds(1))) {
             fillBacklog(silent, queued);
-            var _ = channel.connect(Duration.ZERO);
+            var _ = channel.connection().awaitReady(Deadline.in(Duration.ZERO));
 
             next.setSoTimeout(60_000);
             try (Socket accepted = next.accept()) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.net.Deadline;
 import io.muster.grpc.client.V3Channel.Reply;
 import io.muster.grpc.client.V3Channel.Unreachable;
 import io.muster.grpc.v3.RangeRequest;
@@ -82,10 +83,13 @@ class UnusualResponsesTest {
     void silentServerTimesOutAndAnHttp1ServerIsNamed() throws Exception {
         assertEquals(
                 new Unreachable("i/o timeout", false),
-                channel.connect(Duration.ofMillis(1)).orElseThrow());
+                channel.connection()
+                        .awaitReady(Deadline.in(Duration.ofMillis(1)))
+                        .orElseThrow());
         try (Socket socket = server.accept()) {
             var _ = Thread.ofPlatform().daemon().start(() -> refuseAll(socket));
-            Unreachable cause = channel.connect(TIMEOUT).orElseThrow();
+            Unreachable cause =
+                    channel.connection().awaitReady(Deadline.in(TIMEOUT)).orElseThrow();
 
             assertTrue(cause.accepted() && cause.reason().startsWith("the response is not HTTP/2"), cause.reason());
         }

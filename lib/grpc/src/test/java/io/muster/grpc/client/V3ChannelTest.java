@@ -15,6 +15,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.muster.common.net.Deadline;
 import io.muster.grpc.client.V3Channel.Reply;
 import io.muster.grpc.client.V3Channel.Unreachable;
 import io.muster.grpc.v3.AuthGrpc;
@@ -128,7 +129,7 @@ class V3ChannelTest {
 
     @Test
     void timeoutEndsOnlyItsCall() throws InterruptedException {
-        assertEquals(Optional.empty(), channel.connect(TIMEOUT));
+        assertEquals(Optional.empty(), channel.connection().awaitReady(Deadline.in(TIMEOUT)));
         for (int i = 0; i < 3; i++) {
             Reply reply = channel.call(range("hold"), new V3Channel.Options("", false, Duration.ofMillis(20)));
             assertEquals("DEADLINE_EXCEEDED", ((Reply.Status) reply).code());
@@ -164,7 +165,9 @@ class V3ChannelTest {
         StreamObserver<RangeResponse> responses = held.join();
         server.shutdown();
         var refused = Optional.of(new Unreachable("connection refused", false));
-        Eventually.await("a new connection", () -> channel.connect(TIMEOUT).equals(refused));
+        Eventually.await(
+                "a new connection",
+                () -> channel.connection().awaitReady(Deadline.in(TIMEOUT)).equals(refused));
         assertFalse(reply.isDone());
 
         responses.onNext(echo(range("late")));
