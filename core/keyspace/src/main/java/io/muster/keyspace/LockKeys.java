@@ -22,7 +22,12 @@ public final class LockKeys {
     }
 
     public static boolean isCompanion(Key key) {
-        return (key.isAtOrBelow(LOCKS) || key.isAtOrBelow(ELECTIONS)) && isCompanionName(key.name());
+        return isInDirectories(key) && isCompanionName(key.name());
+    }
+
+    /// Whether the key is one of [#DIRECTORIES], or below one.
+    public static boolean isInDirectories(Key key) {
+        return key.isAtOrBelow(LOCKS) || key.isAtOrBelow(ELECTIONS);
     }
 
     /// Whether a file with this name is a companion if it is below [#DIRECTORIES].

@@ -26,9 +26,16 @@ public record HistorySlot(long index, @Nullable Event event) {
         return history.stream().anyMatch(HistorySlot::showsUse) ? List.of(usageMark(index)) : List.of();
     }
 
-    /// Whether the slot proves that v2 clients have used the keyspace. A [companion][LockKeys] belongs to a v3 client.
+    /// Whether the slot proves that v2 clients have used the keyspace. A [companion][LockKeys] belongs to a v3 client,
+    /// which also removes its directories. If a v2 client had put anything there, an earlier slot has shown that.
     boolean showsUse() {
-        return event != null && !LockKeys.isCompanion(event.node().key());
+        if (event == null) {
+            return false;
+        }
+        Key key = event.node().key();
+        boolean removesDirectory =
+                event.action() == Action.DELETE && event.node().dir();
+        return !(removesDirectory ? LockKeys.isInDirectories(key) : LockKeys.isCompanion(key));
     }
 
     boolean isUsageMark() {

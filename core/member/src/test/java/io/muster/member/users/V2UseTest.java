@@ -42,6 +42,18 @@ class V2UseTest {
     }
 
     @Test
+    void removalOfACompanionsDirectoriesIsNoUse() {
+        Key companion = LockKeys.companion(Key.of("/locks/job"), 1);
+        apply(new Command.Create(companion, false, "", TTL));
+        for (Key key = companion; !key.isRoot(); key = key.parent()) {
+            apply(new Command.Delete(key, true, false));
+        }
+
+        assertFalse(V2Use.hasKeys(store.survey(NOW)));
+        assertFalse(isUsed(store.image()));
+    }
+
+    @Test
     void releasedV2LockRemainsAUseWhenCompanionsFillTheHistory() {
         Key entry = Key.of("/locks/job/00000000000000000001");
         apply(new Command.Create(entry, false, "", TTL));
