@@ -46,7 +46,7 @@ final class ApiProbe {
         this.cluster = cluster;
         this.slowCalls = slowCalls;
         this.members = members;
-        this.version = isExact() || !hasResponded() ? NO_RESPONSE : ask(slowCalls, HttpRequest.get("/version"));
+        this.version = isExact() || members.status() == 0 ? NO_RESPONSE : ask(slowCalls, HttpRequest.get("/version"));
         this.use = isExact() ? ApiUse.read(members.header(ApiUse.HEADER)) : assumed(version.text());
     }
 
@@ -73,11 +73,21 @@ final class ApiProbe {
         return members.status() != 0;
     }
 
+    /// Whether [#use] rests on responses. A server that does not report its use must have been asked for its version.
+    boolean knowsUse() {
+        return isExact() || version.status() != 0;
+    }
+
+    /// Whether the endpoint has responded that it does not serve v2.
+    boolean lacksV2() {
+        return members.status() == 404;
+    }
+
     boolean servesOnlyGrpc() {
         return (members.status() == 421 && members.text().contains("gRPC"))
                 || members.header("content-type").startsWith("application/grpc")
                 // Every etcd serves /version, but its grpc-proxy does not.
-                || (members.status() == 404 && version.status() == 404);
+                || (lacksV2() && version.status() == 404);
     }
 
     /// Whether the endpoints serve v2, and it is in use or the cluster is dual.
@@ -91,7 +101,7 @@ final class ApiProbe {
 
     /// Whether v2 is not served, or the version is one whose etcdctl has no v2.
     boolean demandsV3() {
-        return servesOnlyGrpc() || (members.status() == 404 && !use.version().isEmpty()) || use.isAtLeast3(6);
+        return servesOnlyGrpc() || (lacksV2() && !use.version().isEmpty()) || use.isAtLeast3(6);
     }
 
     /// Whether v2 is empty, and either the data or the version suggests v3.

@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import io.muster.client.Cluster;
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
+import io.muster.common.net.Deadline;
 import io.muster.etcdctl.v3.SecondLock;
 import io.muster.keyspace.wire.ApiUse;
 import org.jspecify.annotations.Nullable;
@@ -31,16 +32,18 @@ final class BothLocks {
         if (v3 == null) {
             return null;
         }
+        // A proxy may never serve the version, or with --no-sync the list of members.
+        Deadline end = Deadline.in(v3.options().totalTimeout());
         ApiProbe probe = ApiProbe.of(cluster);
-        // With --no-sync, a proxy may never serve the list of members.
-        while (!probe.hasResponded() && v3.options().sync() && turn.loss().isEmpty()) {
+        while (!probe.knowsUse()
+                && turn.loss().isEmpty()
+                && (!end.hasPassed() || (!probe.hasResponded() && v3.options().sync()))) {
             Thread.sleep(RetryingClient.PAUSE);
             probe = ApiProbe.of(cluster);
         }
         ApiUse use = probe.use();
-        // Without a response, the v2 lock has been lost, but a late renewal could revive it.
-        boolean unknown = !probe.hasResponded() && v3.options().sync();
-        return unknown || use.usesV3() || use.isAtLeast3(0) || use.has(ApiUse.Fact.DUAL)
+        // Without a response, only v3 itself can tell whether it has a holder.
+        return !probe.knowsUse() || use.usesV3() || use.isAtLeast3(0) || use.has(ApiUse.Fact.DUAL)
                 ? new SecondLock(v3.open("lock"))
                 : null;
     }

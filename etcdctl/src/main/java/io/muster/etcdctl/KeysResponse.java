@@ -32,6 +32,11 @@ record KeysResponse(Event event, long storeIndex) {
         }
     }
 
+    /// Whether the response is that of a member that does not serve v2.
+    static boolean isClosed(HttpResponse reply) {
+        return reply.status() == 404 && !reply.text().contains("\"errorCode\"");
+    }
+
     /// Whether a parsed response is the error with this code.
     static boolean isRefusal(Reply read, ErrorCode code) {
         return read instanceof Reply.Refused refused && refused.number() == code.number();

@@ -3,11 +3,14 @@ package io.muster.etcdctl;
 import io.muster.client.ClusterUnavailable;
 import io.muster.client.CommandFailure;
 import io.muster.client.HttpRequest;
+import io.muster.client.socket.HttpResponse;
 import io.muster.etcdctl.v3.Tenure;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Condition;
 import io.muster.keyspace.ErrorCode;
+import io.muster.keyspace.Key;
 import io.muster.keyspace.KeyCommand;
+import io.muster.keyspace.LockKeys;
 import io.muster.keyspace.Node;
 import io.muster.keyspace.wire.Reply;
 import io.muster.keyspace.wire.V2Request;
@@ -66,11 +69,24 @@ final class Presence extends Tenure implements AutoCloseable {
         try {
             if (loss().isEmpty()) {
                 client.within(retryTime).send(request(removal));
+                if (LockKeys.isCompanion(node.key())) {
+                    removeEmptyParents();
+                }
             }
         } catch (CommandFailure e) {
             // then it expires
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    // No v2 client would ever remove them. A directory with another entry refuses this, so no waiter is affected.
+    private void removeEmptyParents() throws CommandFailure, InterruptedException {
+        RetryingClient once = client.within(Duration.ZERO);
+        Key directory = node.key().parent();
+        while (!directory.isRoot()
+                && once.send(new Command.Delete(directory, true, false)).reply() instanceof Reply.Happened) {
+            directory = directory.parent();
         }
     }
 
@@ -91,7 +107,13 @@ final class Presence extends Tenure implements AutoCloseable {
     private void send(HttpRequest request) {
         long asked = System.nanoTime();
         try {
-            Reply reply = KeysResponse.read(client.cluster().ask(request));
+            HttpResponse response = client.cluster().ask(request);
+            // v3 authentication closes a v2 API that has only companions. Nobody can take their place meanwhile.
+            if (LockKeys.isCompanion(node.key()) && KeysResponse.isClosed(response)) {
+                renewed(asked);
+                return;
+            }
+            Reply reply = KeysResponse.read(response);
             if (KeysResponse.isRefusal(reply, ErrorCode.KEY_NOT_FOUND) || isReplaced(reply)) {
                 removed().complete("somebody removed " + node.key() + ", or it has expired");
             } else if (reply instanceof Reply.Happened) {

@@ -8,6 +8,7 @@ import io.muster.etcdctl.v3.V3Options;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Node;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ record Recipes(
                 try (Presence turn = new Row(client(wanted.limit()), wanted.directory(), terminal).awaitTurn(wanted);
                         SecondLock second = both.second(turn)) {
                     if (both.complete(turn, second)) {
-                        return use(turn, wanted, holding);
+                        return use(turn, second, wanted, holding);
                     }
                 }
             }
@@ -42,14 +43,18 @@ record Recipes(
         }
     }
 
-    private ExitCode use(Presence turn, HoldVerbs wanted, Holding holding) throws CommandFailure, InterruptedException {
+    private ExitCode use(Presence turn, @Nullable SecondLock second, HoldVerbs wanted, Holding holding)
+            throws CommandFailure, InterruptedException {
         Node held = turn.node();
         if (wanted.program().isEmpty()) {
             return terminal.printLine(held.key().path()) ? Holding.hold(wanted.what(), turn) : ExitCode.BAD_ARGUMENTS;
         }
-        Map<String, String> variables = Map.of(
-                "ETCD_LOCK_KEY", held.key().path(),
-                "ETCD_LOCK_INDEX", Long.toUnsignedString(held.createdIndex()));
+        Map<String, String> variables = new HashMap<>();
+        variables.put("ETCD_LOCK_KEY", held.key().path());
+        variables.put("ETCD_LOCK_INDEX", Long.toUnsignedString(held.createdIndex()));
+        if (second != null && second.revision().isPresent()) {
+            variables.put("ETCD_LOCK_REV", Long.toString(second.revision().getAsLong()));
+        }
         return holding.supervise(wanted.what(), turn, UserProgram.start(wanted.program(), variables));
     }
 

@@ -10,6 +10,8 @@ import io.muster.keyspace.server.config.Etcd2Signs;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -138,6 +140,99 @@ class DualLocksTest {
         }
     }
 
+    @Test
+    void v3LocksContinueWhenAuthenticationClosesV2() throws Exception {
+        start(url);
+        v3("put a 1");
+        addRoot();
+        String line = "--user root:pw lock --ttl 6 job";
+        try (var holder = new BackgroundCommand(bare, line)) {
+            holder.awaitOutput("job/");
+            try (var waiter = new BackgroundCommand(bare, line + " true")) {
+                waiter.awaitError("waiting for");
+                assertEquals(0, v3("auth enable").exitCode());
+                assertNotEquals(0, v2("ls /").exitCode());
+                // This takes longer than the holder's entry would be trusted.
+                assertEquals(0, run("--user root:pw lock other sleep 5").exitCode());
+                Eventually.await("both v3 keys", () -> v3Contenders("--user root:pw ") == 2);
+
+                assertEquals(0, holder.terminate().exitCode());
+                assertEquals(0, waiter.end().exitCode());
+            }
+        }
+    }
+
+    @Test
+    void v3LockRemovesOnlyEmptyV2Directories() throws Exception {
+        start(url);
+        v3("put a 1");
+        try (var holder = new BackgroundCommand(bare, "lock jobs/a")) {
+            holder.awaitOutput("jobs/a/");
+            assertEquals(0, run("lock jobs/b/c true").exitCode());
+
+            assertEquals("/locks/jobs/a\n", v2("ls /locks/jobs").out());
+            assertEquals(0, holder.terminate().exitCode());
+        }
+        assertEquals(new CommandLine(0, "", ""), v2("ls /"));
+        assertTrue(run("member list").out().contains(", started, "));
+    }
+
+    @Test
+    void programOfAV2LockGetsTheV3Revision() throws Exception {
+        start(url);
+        Path seen = directory.resolve("seen");
+        String script = "echo $ETCD_LOCK_REV $ETCD_LOCK_KEY >" + seen;
+
+        assertEquals(
+                0,
+                CommandLine.run(bare, "", List.of("lock", "job", "sh", "-c", script))
+                        .exitCode());
+        assertTrue(Files.readString(seen).startsWith("2 /locks/job/"), Files.readString(seen));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lock job", "--dial-timeout=10m lock job", "--dial-timeout=10m --command-timeout=10m elect job a"})
+    void hungEndpointsDelayNoLock(String line) throws Exception {
+        start(url);
+        v3("put a 1");
+        try (var hung = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String urls = ("http://127.0.0.1:" + hung.getLocalPort() + ",").repeat(3) + url;
+            try (var holder = new BackgroundCommand(Map.of("ETCDCTL_ENDPOINTS", urls), line)) {
+                holder.awaitOutput("job/");
+
+                assertTrue(v2(line.endsWith("job") ? "lock -n job true" : "elect -n job b true")
+                        .err()
+                        .startsWith("gave up waiting"));
+                assertEquals("", holder.terminate().err());
+            }
+        }
+    }
+
+    @Test
+    void v3LockFailsIfV2DoesNotRespond() throws Exception {
+        start(url);
+        Path ran = directory.resolve("ran");
+        try (var proxy = new MemberListFault(url)) {
+            CommandLine result = run("--endpoints=" + proxy.url() + " --command-timeout=3s lock job touch " + ran);
+
+            assertTrue(result.err().contains("cannot tell whether a v2 client holds job"), result.toString());
+            assertEquals(1, result.exitCode());
+            assertFalse(Files.exists(ran));
+        }
+    }
+
+    @Test
+    void v2LockWithoutAMemberListHoldsV3() throws Exception {
+        start(url);
+        try (var proxy = new MemberListFault(url);
+                var holder = new BackgroundCommand(bare, "--no-sync --endpoints=" + proxy.url() + " lock job")) {
+            holder.awaitOutput("/locks/job/");
+
+            assertEquals(1, v3Contenders());
+            assertEquals(0, holder.terminate().exitCode());
+        }
+    }
+
     private void start(String advertised) throws Exception {
         String peer = "http://127.0.0.1:" + Ports.free();
         server = RunningServer.start(ServerConfig.parse(
@@ -153,13 +248,22 @@ class DualLocksTest {
     }
 
     private void enableV3Authentication() {
-        for (String line : List.of("user add root:pw", "user grant-role root root", "auth enable")) {
+        addRoot();
+        assertEquals(0, v3("auth enable").exitCode());
+    }
+
+    private void addRoot() {
+        for (String line : List.of("user add root:pw", "user grant-role root root")) {
             assertEquals(0, v3(line).exitCode(), line);
         }
     }
 
     private long v3Contenders() {
-        return v3("get job/ --prefix --keys-only")
+        return v3Contenders("");
+    }
+
+    private long v3Contenders(String options) {
+        return v3(options + "get job/ --prefix --keys-only")
                 .out()
                 .lines()
                 .filter(line -> !line.isEmpty())

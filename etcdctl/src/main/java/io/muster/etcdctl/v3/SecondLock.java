@@ -7,12 +7,14 @@ import io.muster.grpc.Code;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
 import java.time.Duration;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// The v3 lock or leadership that a v2 command holds besides its own, so that it excludes the clients of both APIs.
 public final class SecondLock implements AutoCloseable {
     private final Invocation run;
     private @Nullable LeaseSession session;
+    private OptionalLong revision = OptionalLong.empty();
 
     /// The result of [#acquire].
     public enum Result {
@@ -41,9 +43,11 @@ public final class SecondLock implements AutoCloseable {
             run.client().probe(read.setSerializable(true).build(), RangeResponse.class);
             LeaseSession lease = LeaseSession.grant(run.client(), ttl.toSeconds());
             session = lease;
-            if (LockCommands.acquire(run, lease, GoText.bytes(value), end) == null) {
+            RangeResponse own = LockCommands.acquire(run, lease, GoText.bytes(value), end);
+            if (own == null) {
                 return Result.TAKEN;
             }
+            revision = OptionalLong.of(own.getHeader().getRevision());
             first.dependOn(lease);
             return Result.HELD;
         } catch (CallFailure e) {
@@ -61,6 +65,11 @@ public final class SecondLock implements AutoCloseable {
                     "cannot hold " + run.words().getFirst() + " in v3 as well: " + e.text()
                             + "; set ETCDCTL_API=2 to hold it only in v2");
         }
+    }
+
+    /// The value of `ETCD_LOCK_REV`; empty unless the lock was acquired.
+    public OptionalLong revision() {
+        return revision;
     }
 
     @Override
