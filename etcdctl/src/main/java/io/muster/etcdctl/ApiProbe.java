@@ -83,6 +83,11 @@ final class ApiProbe {
         return members.status() == 404;
     }
 
+    /// Whether the endpoint, or a proxy in front of it, has refused to list the members.
+    boolean isRefused() {
+        return hasResponded() && members.status() != 200 && !lacksV2();
+    }
+
     boolean servesOnlyGrpc() {
         return (members.status() == 421 && members.text().contains("gRPC"))
                 || members.header("content-type").startsWith("application/grpc")

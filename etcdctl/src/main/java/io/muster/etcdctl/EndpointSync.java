@@ -21,8 +21,7 @@ final class EndpointSync {
     private EndpointSync() {}
 
     /// @param reply the response to [#MEMBERS]
-    /// @param keepsResponder whether the endpoint that sent it stays the first choice even if no member publishes
-    // it
+    /// @param keepsResponder whether its sender stays the first choice, even if no member publishes that URL
     static void run(Cluster cluster, HttpResponse reply, boolean keepsResponder) throws CommandFailure {
         Endpoint responder = cluster.preferred();
         try {

@@ -82,6 +82,8 @@ final class V2Lock implements FirstLock {
         ApiProbe probe = probe();
         if (probe.servesOnlyGrpc()) {
             warn("the endpoints serve only gRPC", wanted);
+        } else if (probe.isRefused()) {
+            warn("v2 denies access", wanted);
         }
         return !probe.needsV2Lock() && second.loss().isEmpty();
     }
