@@ -26,7 +26,7 @@ class RenewalWindowsTest {
 
     @Test
     void anyNumberOfKeepalivesCanFailAtOnce() {
-        assertTrue(windows.enter("busy").isDone() && windows.enter("busy").isDone());
+        assertEquals(List.of(true, true), done(List.of(windows.enter("busy"), windows.enter("busy"))));
         List<CompletableFuture<Void>> refused = Stream.generate(
                         () -> windows.enter("busy").thenRun(() -> windows.leave("busy")))
                 .limit(50_000)
