@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.net.ssl.SSLSession;
@@ -128,14 +129,14 @@ public final class Senders {
 
     private static Sender of(EndPoint endPoint, @Nullable Named named, boolean proxy, String hops) {
         String name = named == null ? "" : named.name;
-        X509Certificate certificate = named == null ? null : named.certificate;
+        List<X509Certificate> chain = named == null ? List.of() : List.of(named.certificate);
         InetAddress remote = endPoint.getRemoteSocketAddress() instanceof InetSocketAddress inet
                 ? inet.getAddress()
                 : InetAddress.getLoopbackAddress();
         String lastHop = hops.substring(hops.lastIndexOf(',') + 1).strip();
         String claimed = lastHop.length() <= ADDRESS_CHARS ? lastHop : "";
         return !claimed.isEmpty() && proxy
-                ? new Sender("", name, certificate, claimed, remote.getHostAddress(), "")
-                : new Sender("", name, certificate, remote.getHostAddress(), "", claimed);
+                ? new Sender("", name, chain, claimed, remote.getHostAddress(), "", null)
+                : new Sender("", name, chain, remote.getHostAddress(), "", claimed, null);
     }
 }

@@ -33,7 +33,7 @@ class V3SpacePartTest {
                     new PortUsage(ClientLimits.DEFAULT, cluster.meters(1)),
                     cluster.meters(1));
             var visit =
-                    new V3Visit(port, new ByteArrayEndPoint(), new Sender("", "", null, "127.0.0.1", "", ""), "", "");
+                    new V3Visit(port, new ByteArrayEndPoint(), Sender.anonymous("127.0.0.1"), "", "");
 
             String partial = page(V3SpacePart.read(visit, PageFields.of(""), Duration.ZERO));
             String whole = page(V3SpacePart.read(visit, PageFields.of(""), Duration.ofMinutes(5)));

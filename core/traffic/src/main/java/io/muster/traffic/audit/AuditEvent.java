@@ -12,7 +12,7 @@ import java.util.Map;
 /// The description of one request, of bounded size. One thread at a time fills it.
 public final class AuditEvent {
     /// The sender of what a member does by itself.
-    public static final Sender MEMBER = new Sender("", "", null, "", "", "");
+    public static final Sender MEMBER = Sender.anonymous("");
 
     /// The detail with the name of a failed login.
     public static final String CLAIMED_USER = "claimedUser";

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AuditLogTest {
-    private static final Sender ALICE = new Sender("alice", "", null, "10.0.0.1", "", "");
+    private static final Sender ALICE = Sender.anonymous("10.0.0.1").as("alice");
 
     @TempDir
     private Path root;

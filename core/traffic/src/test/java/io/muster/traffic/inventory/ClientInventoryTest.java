@@ -68,7 +68,7 @@ class ClientInventoryTest {
     void connectionKeepsItsClientForAnyTime() {
         var own = new TrackedConnection(inventory);
         own.openedBy(anonymous("10.0.0.1"));
-        new TrackedConnection(inventory).client(new Sender("", "", null, "10.0.0.2", "10.0.0.3", ""), false);
+        new TrackedConnection(inventory).client(new Sender("", "", List.of(), "10.0.0.2", "10.0.0.3", "", null), false);
 
         members.pass(YEAR);
         assertEquals(
@@ -138,7 +138,7 @@ class ClientInventoryTest {
 
     @Test
     void namesAndKeysStayText() {
-        request(inventory, new Sender("a\nb", "", null, "10.0.0.1", "", "\033[2J"), "/\u202e\u009b/x");
+        request(inventory, new Sender("a\nb", "", List.of(), "10.0.0.1", "", "\033[2J", null), "/\u202e\u009b/x");
 
         ClientRow row = ClientRow.of(members.merged(-1), 1).getFirst();
         assertEquals("a\\u{a}b", row.name());

@@ -30,11 +30,11 @@ final class Inventories {
     }
 
     static Sender anonymous(String address) {
-        return new Sender("", "", null, address, "", "");
+        return Sender.anonymous(address);
     }
 
     static Sender with(String name, X509Certificate certificate, String address) {
-        return new Sender("", name, certificate, address, "", "");
+        return new Sender("", name, List.of(certificate), address, "", "", null);
     }
 
     static TrackedClient request(ClientInventory inventory, Sender sender, String key) {

@@ -180,7 +180,7 @@ class ThrottleTest {
     }
 
     private static Sender sender(String user, String certificateName) {
-        return new Sender(user, certificateName, null, "127.0.0.1", "", "");
+        return new Sender(user, certificateName, List.of(), "127.0.0.1", "", "", null);
     }
 
     /// A clock that runs each timer at its exact time.
