@@ -21,20 +21,27 @@ final class EndpointSync {
     private EndpointSync() {}
 
     /// @param reply the response to [#MEMBERS]
-    /// @param keepsResponder whether its sender stays the first choice, even if no member publishes that URL
-    static void run(Cluster cluster, HttpResponse reply, boolean keepsResponder) throws CommandFailure {
+    /// @param bare whether the command must work wherever that of etcdctl 3 does
+    /// @param endless whether the command waits for a member without limit
+    static void run(Cluster cluster, HttpResponse reply, boolean bare, boolean endless) throws CommandFailure {
         Endpoint responder = cluster.preferred();
         try {
             List<Endpoint> learned = reply.status() == 200 ? published(reply) : peersOf04(cluster);
+            // A new member responds before it has published its URLs. Behind a published port, the URLs are out of
+            // reach, and a lock would wait for them for ever.
+            boolean starting =
+                    learned.isEmpty() && !MembersJson.read(reply.body()).isEmpty();
+            if (bare
+                    && (starting || endless)
+                    && learned.stream().noneMatch(each -> each.url().equals(responder.url()))) {
+                learned.add(responder);
+            }
             if (learned.isEmpty()) {
                 throw new CommandFailure(
                         ExitCode.SERVER_ERROR,
                         "etcd cluster has no published client endpoints.\n"
                                 + "Try '--no-sync' if you want to access non-published client endpoints("
                                 + cluster.list(",") + ").\nError:  client: no endpoints available");
-            }
-            if (keepsResponder && learned.stream().noneMatch(each -> each.url().equals(responder.url()))) {
-                learned.add(responder);
             }
             cluster.replaceEndpoints(learned);
         } catch (ClusterUnavailable e) {

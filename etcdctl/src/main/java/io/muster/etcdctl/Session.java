@@ -82,8 +82,7 @@ final class Session {
     }
 
     private void sync(HttpResponse members, Subcommand subcommand) throws CommandFailure {
-        // Behind a published port, a bare lock would wait for ever for URLs that it cannot reach.
-        EndpointSync.run(cluster, members, bare && subcommand instanceof HoldVerbs);
+        EndpointSync.run(cluster, members, bare, subcommand instanceof HoldVerbs);
         debug("got endpoints(", ",", ") after sync");
         debug("Cluster-Endpoints: ", ", ", "");
     }

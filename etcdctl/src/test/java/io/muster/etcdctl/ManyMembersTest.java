@@ -141,6 +141,19 @@ class ManyMembersTest {
     }
 
     @Test
+    void bareCommandUsesAMemberThatHasNotPublishedItsUrlsYet() {
+        member.answer("GET /v2/members", 200, """
+                {"members":[{"id":"1","name":"","peerURLs":[],"clientURLs":[]}]}
+                """);
+
+        assertEquals(new CommandLine(0, "1\n", ""), etcdctl(member.url(), "set", "/a", "1"));
+        assertEquals(
+                4,
+                CommandLine.run(Map.of("ETCDCTL_API", "2"), "", List.of("--endpoints", member.url(), "set", "/a", "1"))
+                        .exitCode());
+    }
+
+    @Test
     void clusterWithoutPublishedAddressesIsExplained() {
         member.answer("GET /v2/members", 200, "{\"members\":[]}");
         assertEquals(
