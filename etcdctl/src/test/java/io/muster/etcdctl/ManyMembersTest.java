@@ -145,11 +145,12 @@ class ManyMembersTest {
         member.answer("GET /v2/members", 200, """
                 {"members":[{"id":"1","name":"","peerURLs":[],"clientURLs":[]}]}
                 """);
+        assertEquals(0, etcdctl(member.url(), "--no-sync", "set", "/a", "1").exitCode());
 
-        assertEquals(new CommandLine(0, "1\n", ""), etcdctl(member.url(), "set", "/a", "1"));
+        assertEquals(new CommandLine(0, "1\n", ""), etcdctl(member.url(), "get", "/a"));
         assertEquals(
                 4,
-                CommandLine.run(Map.of("ETCDCTL_API", "2"), "", List.of("--endpoints", member.url(), "set", "/a", "1"))
+                CommandLine.run(Map.of("ETCDCTL_API", "2"), "", List.of("--endpoints", member.url(), "get", "/a"))
                         .exitCode());
     }
 
