@@ -1,5 +1,6 @@
 package io.muster.api;
 
+import io.muster.traffic.Sender;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -16,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The wrong passwords by user and address. After several different ones from an address, only one password
+/// The wrong passwords by user and client. After several different ones from a client, only one password
 /// per pause is checked. This applies to the right one too. Otherwise an immediate response would reveal the
-/// right one. The same user at other addresses is not delayed, nor are other users at that address. The same
+/// right one. The same user on other clients is not delayed, nor are other users on that client. The same
 /// wrong password again is not a new guess, because a program may keep sending an old password.
 public final class PasswordGuesses {
     /// The number of wrong passwords without consequences.
@@ -38,10 +39,31 @@ public final class PasswordGuesses {
         this.clock = clock;
     }
 
-    /// A user name and the address that it was sent from.
-    record Guesser(String user, InetAddress address) {
+    /// A user name and the client that has sent it. A guesser must not be able to choose any other field.
+    ///
+    /// @param certificate a name, because a renewal changes the serial number
+    /// @param claimed the name in a certificate that a proxy claims, if a trusted CA has signed it
+    record Guesser(String user, InetAddress address, String certificate, String claimed) {
         Guesser {
             address = address instanceof Inet6Address ? network(address) : address;
+        }
+
+        static Guesser of(String user, Sender sender) {
+            Sender.Claim claim = sender.claim();
+            return new Guesser(
+                    user,
+                    parse(sender.address()),
+                    sender.certificateName(),
+                    claim != null && claim.trusted() ? claim.name() : "");
+        }
+
+        private static InetAddress parse(String address) {
+            try {
+                return InetAddress.ofLiteral(address);
+            } catch (IllegalArgumentException _) {
+                // Such as the zone of an IPv6 address behind a proxy, which this machine lacks.
+                return InetAddress.getLoopbackAddress();
+            }
         }
 
         // The owner of one IPv6 address usually has all addresses with the same first 64 bits.

@@ -8,7 +8,7 @@ import io.muster.common.bytes.Utf8;
 import io.muster.common.tls.Digests;
 import io.muster.http.server.FairExecutor;
 import io.muster.keyspace.access.User;
-import java.net.InetAddress;
+import io.muster.traffic.Sender;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -72,12 +72,11 @@ public final class Passwords implements AutoCloseable {
     }
 
     /// Whether the password is the user's. The future fails with [PasswordGuesses.TooMany] after too many
-    /// wrong passwords of this user from this address. It fails with [RejectedExecutionException] when too
+    /// wrong passwords of this user from this sender. It fails with [RejectedExecutionException] when too
     /// many checks wait.
     ///
-    /// @param from the address of the client
     /// @return already complete when the right password is known
-    public CompletableFuture<Boolean> fits(User user, String password, InetAddress from) {
+    public CompletableFuture<Boolean> fits(User user, String password, Sender from) {
         byte[] bytes = Utf8.encode(password);
         byte[] key = key(bytes);
         // An empty password never authenticates, and bcrypt takes NUL bytes for one.
@@ -85,7 +84,7 @@ public final class Passwords implements AutoCloseable {
             return WRONG;
         }
         Pair pair = new Pair(user.passwordHash(), digest(key));
-        PasswordGuesses.Guesser guesser = new PasswordGuesses.Guesser(user.name(), from);
+        PasswordGuesses.Guesser guesser = PasswordGuesses.Guesser.of(user.name(), from);
         try {
             if (guesses.knowAsWrong(guesser, pair)) {
                 return WRONG;

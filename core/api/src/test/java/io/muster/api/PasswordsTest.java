@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.muster.keyspace.access.User;
-import java.net.InetAddress;
+import io.muster.traffic.Sender;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
@@ -66,6 +66,6 @@ class PasswordsTest {
     }
 
     private boolean fits(User user, String password) {
-        return passwords.fits(user, password, InetAddress.getLoopbackAddress()).join();
+        return passwords.fits(user, password, Sender.anonymous("127.0.0.1")).join();
     }
 }

@@ -23,11 +23,12 @@ public record Sender(
         String proxy,
         String forwardedFor,
         @Nullable Claim claim) {
-    /// A certificate that a trusted CA has signed, without proof that the client has its key.
+    /// A certificate without proof that the client has its key.
     ///
     /// @param name the name to show; empty for none
     /// @param chain the certificate and the CAs that came with it
-    public record Claim(String name, List<X509Certificate> chain) {}
+    /// @param trusted whether a CA that the member trusts for clients has signed it
+    public record Claim(String name, List<X509Certificate> chain, boolean trusted) {}
 
     /// A client without a user or a certificate.
     public static Sender anonymous(String address) {
@@ -46,6 +47,11 @@ public record Sender(
     /// Empty without a claim.
     public String claimedName() {
         return claim == null ? "" : claim.name();
+    }
+
+    /// The names of the certificate and of the claim; either may be empty.
+    public List<String> certificateNames() {
+        return List.of(certificateName, claimedName());
     }
 
     public Sender as(String authenticated) {

@@ -185,12 +185,13 @@ public final class V3Options {
         // With several endpoints, one that hangs must leave time for the others.
         Duration total = commandTimeout().plus(dialTimeout());
         return new Cluster(
-                parsed,
-                urls.size() == 1 ? total : dialTimeout(),
-                tls,
-                total,
-                user,
-                (request, endpoint) -> debug("cURL Command: " + request.asCurl(endpoint)));
+                        parsed,
+                        urls.size() == 1 ? total : dialTimeout(),
+                        tls,
+                        total,
+                        user,
+                        (request, endpoint) -> debug("cURL Command: " + request.asCurl(endpoint)))
+                .withToken(token());
     }
 
     public Endpoint endpoint(String url) throws CommandFailure {

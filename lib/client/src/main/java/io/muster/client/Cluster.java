@@ -35,6 +35,7 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
     private final @Nullable Credentials credentials;
     private final Trace trace;
     private boolean racing;
+    private String token = "";
     private volatile Failover<Endpoint, CommandFailure> failover;
     private @Nullable TlsContexts contexts;
 
@@ -75,6 +76,15 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
         return copy(timeout, totalTimeout, true);
     }
 
+    /// The same client, which sends a v3 token unless it has credentials.
+    ///
+    /// @param value empty for none
+    public Cluster withToken(String value) {
+        Cluster copy = copy(timeout, totalTimeout, racing);
+        copy.token = value;
+        return copy;
+    }
+
     /// Starts the next request at the endpoint with this URL, if there is one.
     public void prefer(String url) {
         Failover<Endpoint, CommandFailure> own = failover;
@@ -90,6 +100,7 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
         Failover<Endpoint, CommandFailure> own = failover;
         copy.failover = new Failover<>(own.endpoints(), own.preferredIndex(), copy);
         copy.racing = races;
+        copy.token = token;
         return copy;
     }
 
@@ -223,7 +234,7 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
             }
             Deadline headBefore =
                     request.longPoll() ? Deadline.NONE : deadline(racing ? totalTimeout : timeout, request);
-            String authorization = credentials == null ? "" : credentials.header();
+            String authorization = credentials == null ? token : credentials.header();
             byte[] bytes = request.bytes(endpoint.authority(), endpoint.path(), "muster-etcdctl", authorization);
             return exchange.run(endpoint.authority(), bytes, headBefore, allBefore);
         } catch (SSLHandshakeException e) {

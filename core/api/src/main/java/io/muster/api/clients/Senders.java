@@ -2,6 +2,7 @@ package io.muster.api.clients;
 
 import io.muster.common.secret.CertifiedClient;
 import io.muster.common.tls.SubjectNames;
+import io.muster.http.tls.ClaimedCertificates;
 import io.muster.http.tls.ClientAdmission;
 import io.muster.http.tls.RequestCertificates;
 import io.muster.traffic.Sender;
@@ -52,7 +53,7 @@ public final class Senders {
         boolean proxy = RequestCertificates.isProxy(endPoint);
         Optional<X509Certificate> shown =
                 proxy ? RequestCertificates.of(request) : ClientAdmission.certificate(endPoint);
-        return of(endPoint, named(endPoint, shown), proxy, claimed);
+        return of(endPoint, named(endPoint, shown), proxy, claimed, headers.get(ClaimedCertificates.HEADER));
     }
 
     /// The sender of a gRPC call with this metadata, after the port has admitted the call.
@@ -63,11 +64,12 @@ public final class Senders {
                 endPoint,
                 proxy ? forwarded(endPoint, metadata) : named(endPoint, ClientAdmission.certificate(endPoint)),
                 proxy,
-                claimed == null ? "" : claimed);
+                claimed == null ? "" : claimed,
+                metadata.apply(ClaimedCertificates.HEADER));
     }
 
     /// The CN of the certificate that a proxy has forwarded with a gRPC call, after the port has admitted the call.
-    public static Optional<String> forwardedCommonName(EndPoint endPoint, Function<String, @Nullable String> metadata) {
+    static Optional<String> forwardedCommonName(EndPoint endPoint, Function<String, @Nullable String> metadata) {
         Named named = RequestCertificates.isProxy(endPoint) ? forwarded(endPoint, metadata) : null;
         return named == null ? Optional.empty() : named.commonName();
     }
@@ -84,12 +86,12 @@ public final class Senders {
             // A slow handshake is no anonymous client. One without a certificate appears with its first request.
             return ClientAdmission.certificate(tls.getSSLEngine().getSession())
                     .filter(shown -> !(CertifiedClient.of(shown).orElse(null) instanceof CertifiedClient.Proxy))
-                    .map(shown -> of(socket, new Named("", shown), false, ""))
+                    .map(shown -> of(socket, new Named("", shown), false, "", null))
                     .filter(_ -> socket.isOpen());
         }
         return System.currentTimeMillis() - socket.getCreatedTimeStamp() < UNUSED_MILLIS
                 ? Optional.empty()
-                : Optional.of(of(socket, null, false, "")).filter(_ -> socket.isOpen());
+                : Optional.of(of(socket, null, false, "", null)).filter(_ -> socket.isOpen());
     }
 
     private static @Nullable Named named(EndPoint endPoint, Optional<X509Certificate> shown) {
@@ -127,9 +129,16 @@ public final class Senders {
         return named;
     }
 
-    private static Sender of(EndPoint endPoint, @Nullable Named named, boolean proxy, String hops) {
+    private static Sender of(
+            EndPoint endPoint, @Nullable Named named, boolean proxy, String hops, @Nullable String claimHeader) {
         String name = named == null ? "" : named.name;
-        List<X509Certificate> chain = named == null ? List.of() : List.of(named.certificate);
+        List<X509Certificate> chain = proxy ? List.of() : ClientAdmission.chain(endPoint);
+        if (named != null && chain.isEmpty()) {
+            chain = List.of(named.certificate);
+        }
+        Sender.Claim claim = ClaimedCertificates.of(endPoint, proxy ? null : claimHeader)
+                .map(shown -> new Sender.Claim(shown.name(), shown.chain(), shown.trusted()))
+                .orElse(null);
         InetAddress remote = endPoint.getRemoteSocketAddress() instanceof InetSocketAddress inet
                 ? inet.getAddress()
                 : InetAddress.getLoopbackAddress();
@@ -137,6 +146,6 @@ public final class Senders {
         String claimed = lastHop.length() <= ADDRESS_CHARS ? lastHop : "";
         return !claimed.isEmpty() && proxy
                 ? new Sender("", name, chain, claimed, remote.getHostAddress(), "", null)
-                : new Sender("", name, chain, remote.getHostAddress(), "", claimed, null);
+                : new Sender("", name, chain, remote.getHostAddress(), "", claimed, claim);
     }
 }

@@ -1,7 +1,7 @@
 package io.muster.api.console;
 
 import com.samskivert.mustache.Template;
-import io.muster.api.clients.Senders;
+import io.muster.api.clients.Callers;
 import io.muster.api.v3.port.V3Port;
 import io.muster.grpc.v3.AuthenticateRequest;
 import io.muster.grpc.v3.AuthenticateResponse;
@@ -77,7 +77,7 @@ public final class V3Console implements RouteHandler {
         Login login = sessions.use(exchange.request()).flatMap(sessions::peek).orElse(Login.NONE);
         EndPoint endPoint =
                 exchange.request().getConnectionMetaData().getConnection().getEndPoint();
-        V3Visit visit = new V3Visit(port, endPoint, Senders.of(exchange.request()), login.user(), login.token());
+        V3Visit visit = new V3Visit(port, endPoint, Callers.ofGateway(exchange.request()), login.user(), login.token());
         if (exchange.path().equals("/")) {
             members(visit, exchange);
         } else if (exchange.request().getMethod().equals("GET")) {

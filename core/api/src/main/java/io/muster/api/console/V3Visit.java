@@ -1,6 +1,7 @@
 package io.muster.api.console;
 
 import com.google.protobuf.Message;
+import io.muster.api.clients.Caller;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.port.RemoteClient;
 import io.muster.api.v3.port.V3Port;
@@ -8,7 +9,6 @@ import io.muster.common.admission.Allowance;
 import io.muster.common.admission.ConnectionShares;
 import io.muster.mvcc.Inspector;
 import io.muster.mvcc.api.Result;
-import io.muster.traffic.Sender;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -19,7 +19,7 @@ import org.eclipse.jetty.io.EndPoint;
 ///
 /// @param user empty unless the browser has logged in
 /// @param token empty unless the browser has logged in
-record V3Visit(V3Port port, EndPoint endPoint, Sender sender, String user, String token) {
+record V3Visit(V3Port port, EndPoint endPoint, Caller caller, String user, String token) {
     /// @param method gRPC's name of a unary method that takes this request
     @SuppressWarnings("unchecked") // the response's type is checked, and callers pass constant names
     <A extends Message> Result<A> call(String method, Message request, Class<A> response) {
@@ -39,7 +39,7 @@ record V3Visit(V3Port port, EndPoint endPoint, Sender sender, String user, Strin
         try (Allowance memory = port.responseMemory(ConnectionShares.NONE)) {
             return call.apply(new RemoteClient(
                             endPoint,
-                            sender,
+                            caller,
                             true,
                             name -> name.equals("token") ? token : null,
                             ConnectionShares.NONE,

@@ -23,6 +23,7 @@ import io.muster.keyspace.Node;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.Watch;
+import io.muster.keyspace.WatchRequest;
 import io.muster.traffic.audit.KeyUse;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -68,19 +69,20 @@ public final class KeysHandler implements AutoCloseable {
         this.fanout = EventFanout.start(syntax, fanoutFault);
     }
 
-    /// Asked about each well-formed request before it is served.
+    /// Decides what a client may do. No method may block.
     public interface Gate {
-        boolean admits(KeyRequest asked);
+        /// The request to serve in place of the client's: the same, a narrower request, or a refusal.
+        KeyRequest admit(KeyRequest asked);
 
-        /// The request to serve in place of an admitted one: the same, a narrower one, or a refusal.
-        default KeyRequest narrow(KeyRequest admitted) {
-            return admitted;
+        /// Whether an admitted watch may get an event at present. Otherwise the watch ends.
+        default boolean delivers(WatchRequest watch, Key changed) {
+            return true;
         }
     }
 
     /// Answers a request for one key, now or when it can be answered.
     public void serve(Key key, Exchange exchange) {
-        serve(key, _ -> true, exchange);
+        serve(key, asked -> asked, exchange);
     }
 
     /// Answers a request for one key if the gate admits it, else with the refusal of access.
@@ -90,7 +92,7 @@ public final class KeysHandler implements AutoCloseable {
 
     /// Answers a request for one key, and submits a write through the sender's own view of the keyspace.
     public void serveWritingTo(Keyspace writes, Key key, Exchange exchange) {
-        serve(writes, key, _ -> true, exchange);
+        serve(writes, key, asked -> asked, exchange);
     }
 
     private void serve(Keyspace writes, Key key, Gate gate, Exchange exchange) {
@@ -120,7 +122,8 @@ public final class KeysHandler implements AutoCloseable {
             case BROKEN, DEEP_JSON ->
                 answers.outcome(new Failure(ErrorCode.INVALID_FORM, reason, 0), response, callback);
             // The key is too deep as well, and that error names its levels.
-            case DEEP_PATH -> answer(keyspace, key, _ -> false, FormBody.NONE, exchange.request(), response, callback);
+            case DEEP_PATH ->
+                answer(keyspace, key, KeysHandler::refuse, FormBody.NONE, exchange.request(), response, callback);
         }
     }
 
@@ -139,6 +142,10 @@ public final class KeysHandler implements AutoCloseable {
         fanout.close();
     }
 
+    private static KeyRequest refuse(KeyRequest asked) {
+        return asked instanceof KeyRequest.Refused ? asked : new KeyRequest.Refused(UNAUTHORIZED);
+    }
+
     private static FormBody form(Request request, byte[] body) {
         String method = request.getMethod();
         boolean counts = method.equals("PUT") || method.equals("POST");
@@ -153,11 +160,7 @@ public final class KeysHandler implements AutoCloseable {
         KeyRequest asked = KeyRequestReader.read(dialect, method, key, form);
         RequestTrail trail = RequestTrail.of(request);
         describe(asked, key, trail);
-        if (!(asked instanceof KeyRequest.Refused) && !gate.admits(asked)) {
-            answers.outcome(UNAUTHORIZED, response, callback);
-            return;
-        }
-        switch (gate.narrow(asked)) {
+        switch (gate.admit(asked)) {
             case KeyRequest.Refused refused ->
                 answers.outcome(
                         asked instanceof KeyRequest.Refused
@@ -184,7 +187,7 @@ public final class KeysHandler implements AutoCloseable {
             }
             case KeyRequest.Follow follow -> {
                 var received = meters.received(method, asked);
-                answerWatch(follow.follow(), received, request, response, callback);
+                answerWatch(follow.follow(), gate, received, request, response, callback);
             }
         }
     }
@@ -254,7 +257,8 @@ public final class KeysHandler implements AutoCloseable {
     }
 
     private void answerWatch(
-            io.muster.keyspace.WatchRequest follow,
+            WatchRequest follow,
+            Gate gate,
             KeyRequestMeters.Received received,
             Request request,
             Response response,
@@ -265,7 +269,14 @@ public final class KeysHandler implements AutoCloseable {
             usage.watches.refuse(response, callback);
             return;
         }
-        WatchResponse held = new WatchResponse(request, response, callback, fanout.lane(), follow.stream(), usage);
+        WatchResponse held = new WatchResponse(
+                request,
+                response,
+                callback,
+                fanout.lane(),
+                follow.stream(),
+                changed -> gate.delivers(follow, changed),
+                usage);
         switch (keyspace.watch(follow, held)) {
             case Watch.Refused refused -> {
                 watches.leave();

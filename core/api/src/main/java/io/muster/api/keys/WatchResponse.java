@@ -7,7 +7,9 @@ import io.muster.http.server.ClientDisconnect;
 import io.muster.http.server.LineWriter;
 import io.muster.http.server.PortUsage;
 import io.muster.keyspace.Event;
+import io.muster.keyspace.Key;
 import io.muster.keyspace.Watch;
+import java.util.function.Predicate;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -26,11 +28,13 @@ final class WatchResponse implements Watch.Listener {
     private final Request request;
     private final FanoutLane lane;
     private final boolean stream;
+    private final Predicate<Key> permitted;
     private final LineWriter writer;
 
     private final PortUsage usage;
     private final Budget responseBytes;
     private volatile boolean eventSent;
+    private volatile boolean denied;
     private volatile @Nullable EventRelay relay;
 
     // What the backlog holds of the budget; changed under `this`.
@@ -42,15 +46,23 @@ final class WatchResponse implements Watch.Listener {
     private Watch.@Nullable Begun watch;
     private @Nullable ClientDisconnect departure;
 
+    /// @param permitted whether the client may get a change of a key at present
     /// @param usage whose `watches` this has entered, and leaves when it ends
     WatchResponse(
-            Request request, Response response, Callback callback, FanoutLane lane, boolean stream, PortUsage usage) {
+            Request request,
+            Response response,
+            Callback callback,
+            FanoutLane lane,
+            boolean stream,
+            Predicate<Key> permitted,
+            PortUsage usage) {
         ConnectionShares shares = PortUsage.sharesOf(request);
         this.usage = usage;
         this.responseBytes = shares.of(usage.responseBytes);
         this.request = request;
         this.lane = lane;
         this.stream = stream;
+        this.permitted = permitted;
         this.writer = new LineWriter(request, response) {
             @Override
             protected void onIdle() {
@@ -104,14 +116,23 @@ final class WatchResponse implements Watch.Listener {
 
     @Override
     public void onEvent(Event event) {
+        if (denied) {
+            return;
+        }
         eventSent = true;
-        lane.event(this, event);
+        if (permitted.test(event.node().key())) {
+            lane.event(this, event);
+        } else {
+            // Clients repeat a watch that ends without an event, and then get the error.
+            denied = true;
+            lane.end(this);
+        }
     }
 
     @Override
     public void onClosed(String reason) {
         // A long poll ends with its event.
-        if (stream || !eventSent) {
+        if (!denied && (stream || !eventSent)) {
             lane.end(this);
         }
     }

@@ -1,12 +1,13 @@
 package io.muster.api.v2;
 
+import io.muster.api.clients.Caller;
+import io.muster.api.clients.Callers;
 import io.muster.api.clients.RequestTrail;
 import io.muster.api.console.Doorkeeper;
 import io.muster.api.console.SessionCookies;
 import io.muster.api.console.Visitor;
 import io.muster.common.bytes.Utf8;
 import io.muster.http.server.Exchange;
-import io.muster.http.tls.Uncertified;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.reserved.ReservedAccess;
 import io.muster.traffic.audit.AuditEvent;
@@ -26,47 +27,46 @@ import org.eclipse.jetty.util.Callback;
 /// of the password, and when nobody uses it for half a day. It counts for pages alone, never for the APIs.
 final class BrowserSessions implements Doorkeeper {
     private final Authenticator authenticator;
+    private final V2Rights rights;
     private final BooleanSupplier lacksUsers;
     private final SessionCookies<Caller.Known> sessions;
 
     /// @param lacksUsers whether the member is still receiving the users, and so cannot tell who is an administrator
-    BrowserSessions(Authenticator authenticator, long memberId, BooleanSupplier lacksUsers) {
+    BrowserSessions(Authenticator authenticator, V2Rights rights, long memberId, BooleanSupplier lacksUsers) {
         this.lacksUsers = lacksUsers;
         this.authenticator = authenticator;
+        this.rights = rights;
         this.sessions = new SessionCookies<>("muster", memberId);
     }
 
     @Override
     public Visitor visitor(Request request) {
         Optional<String> session = sessions.use(request);
-        if (session.isPresent()) {
-            return person(request, () -> user(session.get()));
-        }
-        Caller caller = Caller.of(Exchange.of(request));
-        return person(request, () -> caller);
-    }
-
-    private Person person(Request request, Supplier<Caller> caller) {
-        return new Person(authenticator, caller, authenticator.reserved().of(request, caller));
+        Caller caller = Callers.of(Exchange.of(request));
+        return new Person(rights, () -> session.map(id -> loggedIn(caller, id)).orElse(caller));
     }
 
     @Override
     public Supplier<Standing> standing(Request request) {
         Optional<String> session = sessions.use(request);
         Exchange exchange = Exchange.of(request);
-        boolean certified = Uncertified.refusal(request).isEmpty();
+        Caller caller = Callers.of(exchange);
+        Need need = new Need.Administer(exchange);
         return () -> {
             Optional<Caller.Known> known = session.flatMap(sessions::peek);
-            boolean administrator = known.filter(authenticator::isAdmin).isPresent() || authenticator.isAdmin(exchange);
-            return new Standing(
-                    known.map(Caller.Known::name).orElse(""), certified && administrator && !lacksUsers.getAsBoolean());
+            boolean administrator = rights.allows(caller, need)
+                    || known.filter(login -> rights.allows(caller.with(login), need))
+                            .isPresent();
+            return new Standing(known.map(Caller.Known::name).orElse(""), administrator && !lacksUsers.getAsBoolean());
         };
     }
 
     // A page that stays open shows nothing more once its visitor has logged out, and does not keep the session alive.
-    private Caller user(String session) {
-        Caller.Known known = sessions.peek(session).orElse(null);
-        return known != null && authenticator.isPresent(known) ? known : Caller.GUEST;
+    private Caller loggedIn(Caller caller, String session) {
+        return sessions.peek(session)
+                .map(caller::with)
+                .filter(user -> user.userIn(rights.access().get()).isPresent())
+                .orElseGet(() -> caller.with(Caller.GUEST));
     }
 
     @Override
@@ -89,11 +89,11 @@ final class BrowserSessions implements Doorkeeper {
             }
         };
         authenticator.identify(shown, response, callback, caller -> {
-            if (caller instanceof Caller.Known known) {
+            if (caller.login() instanceof Caller.Known known) {
                 RequestTrail.of(request).user(known.name());
                 sessions.begin(known, request, response);
             }
-            service.accept(caller instanceof Caller.Known);
+            service.accept(caller.login() instanceof Caller.Known);
         });
     }
 
@@ -102,46 +102,43 @@ final class BrowserSessions implements Doorkeeper {
         sessions.end(request, response);
     }
 
-    private record Person(Authenticator authenticator, Supplier<Caller> caller, Supplier<ReservedAccess> reservations)
-            implements Visitor {
+    private record Person(V2Rights rights, Supplier<Caller> caller) implements Visitor {
         @Override
         public String name() {
-            return caller.get() instanceof Caller.Known known ? known.name() : "";
+            return caller.get().sender().user();
         }
 
         @Override
         public boolean isGuarded() {
-            return authenticator.isOn();
+            return rights.access().get().enabled();
         }
 
         // A permission for what is in a directory covers the directory with a slash at its end.
         @Override
         public boolean mayRead(Key key, boolean below) {
-            return reserved().barsRead(key, below).isEmpty()
-                    && (authenticator.admits(caller.get(), key.path(), false, below)
-                            || authenticator.admits(caller.get(), key.path() + "/", false, below));
+            Caller now = caller.get();
+            return rights.allows(now, new Need.Read(key.path(), key, below))
+                    || rights.allows(now, new Need.Read(key.path() + "/", key, below));
         }
 
         @Override
         public boolean mayWrite(Key key) {
-            return reserved().barsWrite(key, false).isEmpty()
-                    && authenticator.admits(caller.get(), key.path(), true, false);
+            return rights.allows(caller.get(), Need.toWrite(key));
         }
 
         @Override
         public boolean mayWriteIn(Key directory) {
-            return reserved().barsWriteIn(directory).isEmpty()
-                    && authenticator.admits(caller.get(), directory.path() + "/", true, false);
+            return rights.allows(caller.get(), new Need.WriteIn(directory));
         }
 
         @Override
         public ReservedAccess reserved() {
-            return reservations.get();
+            return rights.reservedFor(caller.get());
         }
 
         @Override
         public List<String> readable() {
-            return authenticator.readable(caller.get());
+            return rights.readable(caller.get());
         }
     }
 }

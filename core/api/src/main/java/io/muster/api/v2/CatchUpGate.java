@@ -1,5 +1,6 @@
 package io.muster.api.v2;
 
+import io.muster.api.clients.Callers;
 import io.muster.api.keys.KeysHandler;
 import io.muster.common.admission.Audience;
 import io.muster.http.server.ClientConnector;
@@ -63,7 +64,8 @@ record CatchUpGate(MemberStores member, V3Roots v3, Authenticator authenticator,
     private boolean needsQuorum(Exchange exchange) {
         return isForKeys(exchange)
                 && WRITES.contains(exchange.request().getMethod())
-                && (v2.mayClose() || (!member.hasCaughtUp() && ReservedGuard.isApplication(exchange.request())));
+                && (v2.mayClose()
+                        || (!member.hasCaughtUp() && Callers.of(exchange).isApplication()));
     }
 
     private static boolean isForKeys(Exchange exchange) {

@@ -55,6 +55,7 @@ public final class ClientApi implements AutoCloseable {
     private final KeysHandler keys;
     private final Passwords passwords;
     private final V3Roots v3Roots;
+    private final V2Rights rights;
     private final Authenticator authenticator;
     private final StatusApi status;
     private final ProbesApi probes;
@@ -103,10 +104,11 @@ public final class ClientApi implements AutoCloseable {
         var _ = keys.fanoutFault().thenAccept(fault -> member.conditions().threadEnded("fanout", fault));
         this.passwords = new Passwords(clock, passwordCost);
         this.v3Roots = new V3Roots(member);
-        this.authenticator = new Authenticator(member::access, v3Roots, member::reserved, passwords);
+        this.rights = new V2Rights(member::access, v3Roots, member::reserved, secret.isPresent());
         this.audit = new HttpAudit(v3.audit(), member::survey);
-        this.limits = new PortThrottle(member, v3Roots, syntax, this::pageUser, usage, meters);
+        this.limits = new PortThrottle(member, rights, syntax, this::pageUser, usage, meters);
         this.v3 = new V3Port(v3, usage, limits.throttle, meters);
+        this.authenticator = new Authenticator(rights, passwords, this.v3::rootOf);
         QuorumProbe quorum = new QuorumProbe(member, this.v3::loaded);
         HealthMeters health = new HealthMeters(meters);
         this.status = new StatusApi(member, quorum, health, emulation);
@@ -231,13 +233,13 @@ public final class ClientApi implements AutoCloseable {
                 settings,
                 v2,
                 () -> v3.settings().enabled() && member.v3InUse().isDone(),
-                new CertificateGuard(member),
+                rights,
                 limits,
                 v3.clients(),
                 audit)));
         HttpServerSetup.listen(config, sockets, usage, v3);
         // first, because it has most requests
-        new KeysRoute(keys, authenticator).addTo(routes, settings.maxRequestBytes());
+        new KeysRoute(keys, rights).addTo(routes, settings.maxRequestBytes());
         if (settings.pages()) {
             addConsoleTo(routes);
         }
@@ -256,7 +258,7 @@ public final class ClientApi implements AutoCloseable {
         BooleanSupplier certificates = () -> sockets.stream()
                 .map(HttpServerSetup.Listener::tls)
                 .anyMatch(tls -> tls != null && tls.requiresCertificate());
-        new LimitApi(member, v3Roots, limits::isRoot, secret.isPresent(), certificates).addTo(membership);
+        new LimitApi(member, v3Roots, rights::isRootInEitherApi, secret.isPresent(), certificates).addTo(membership);
         secret.ifPresent(
                 given -> new RotationApi(member, given.file(), clients).addTo(new MessageRoutes(routes, () -> true)));
         secret.ifPresent(given -> new CertificateApi(member, given, closeRevoked, clients).addTo(membership));
@@ -283,7 +285,7 @@ public final class ClientApi implements AutoCloseable {
             ProfilesApi.addTo(routes);
         }
         if (settings.fleetLock()) {
-            new FleetLockApi(member, authenticator, voters).addTo(routes);
+            new FleetLockApi(member, rights, voters).addTo(routes);
         }
         new StatsApi(member, leadership, clock).addTo(routes);
         if (v3.settings().servesGateway()) {
@@ -349,7 +351,7 @@ public final class ClientApi implements AutoCloseable {
     private synchronized BrowserSessions sessions() {
         BrowserSessions open = sessions;
         if (open == null) {
-            open = new BrowserSessions(authenticator, member.id(), member::isPartial);
+            open = new BrowserSessions(authenticator, rights, member.id(), member::isPartial);
             sessions = open;
         }
         return open;

@@ -20,7 +20,11 @@ record FirstStartApi(MemberView member) {
     private static final long TIMEOUT_SECONDS = 15;
 
     static boolean serves(Exchange exchange) {
-        return exchange.route().path().equals(FirstStartProtocol.PATH);
+        return serves(exchange.route().path());
+    }
+
+    static boolean serves(String route) {
+        return route.equals(FirstStartProtocol.PATH);
     }
 
     void addTo(MessageRoutes routes) {

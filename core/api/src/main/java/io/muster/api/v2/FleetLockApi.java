@@ -1,6 +1,7 @@
 package io.muster.api.v2;
 
 import io.javalin.http.Context;
+import io.muster.api.clients.Callers;
 import io.muster.api.clients.RequestTrail;
 import io.muster.common.admission.Audience;
 import io.muster.common.admission.Body;
@@ -9,12 +10,10 @@ import io.muster.common.bytes.JsonWriter;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.Rejection;
 import io.muster.http.server.Routes;
-import io.muster.keyspace.Key;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.reboot.LockOutcome;
 import io.muster.keyspace.reboot.RebootLock;
 import io.muster.keyspace.reboot.RebootPolicy;
-import io.muster.keyspace.reserved.ReservedAccess;
 import io.muster.keyspace.store.Survey;
 import io.muster.member.MemberStores;
 import io.muster.traffic.audit.KeyUse;
@@ -49,7 +48,7 @@ final class FleetLockApi {
             + RebootLock.ALL + "/*' --write";
 
     private final MemberStores member;
-    private final Authenticator authenticator;
+    private final V2Rights rights;
     private final VotersApi voters;
     private final MemberHosts hosts = new MemberHosts(InetAddress::getAllByName);
     private final AtomicInteger groupsBeingCreated = new AtomicInteger();
@@ -59,10 +58,10 @@ final class FleetLockApi {
         void serve(Context context, RebootLock lock, FleetLockClient client);
     }
 
-    FleetLockApi(MemberStores member, Authenticator authenticator, VotersApi voters) {
+    FleetLockApi(MemberStores member, V2Rights rights, VotersApi voters) {
         this.voters = voters;
         this.member = member;
-        this.authenticator = authenticator;
+        this.rights = rights;
     }
 
     void addTo(Routes routes) {
@@ -106,14 +105,14 @@ final class FleetLockApi {
         RebootLock lock = new RebootLock(command -> trail.submit(keyspace, command), keyspace::get, client.group());
         trail.concerns(KeyUse.PUT, lock.key(), false);
         trail.detail("holder", client.id());
-        if (authenticator.mayWrite(context, lock.key().path())) {
-            Optional<Key> closed =
-                    authenticator.reserved().of(Exchange.of(context)).get().barsWrite(lock.key(), false);
-            if (closed.isPresent()) {
-                refuse(context, 403, "unauthorized", ReservedAccess.refusal(closed.get()));
-            } else {
-                request.serve(context, lock, client);
-            }
+        Forbidden refusal = rights.check(Callers.of(Exchange.of(context)), Need.toWrite(lock.key()))
+                .orElse(null);
+        if (refusal == null) {
+            request.serve(context, lock, client);
+            return;
+        }
+        if (!refusal.equals(Forbidden.CREDENTIALS)) {
+            refuse(context, refusal.status(), "unauthorized", refusal.message());
             return;
         }
         if (!warned.getAndSet(true)) {

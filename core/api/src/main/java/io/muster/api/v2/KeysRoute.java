@@ -1,5 +1,7 @@
 package io.muster.api.v2;
 
+import io.muster.api.clients.Caller;
+import io.muster.api.clients.Callers;
 import io.muster.api.keys.KeyRequest;
 import io.muster.api.keys.KeysHandler;
 import io.muster.common.admission.Audience;
@@ -14,14 +16,11 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.WatchRequest;
-import io.muster.keyspace.reserved.ReservedAccess;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
-/// The route `/v2/keys`, which checks each request against its caller's permissions.
-record KeysRoute(KeysHandler keys, Authenticator authenticator) implements RouteHandler {
-
+/// The route `/v2/keys`, which checks each request and each event of a watch against its caller's permissions.
+record KeysRoute(KeysHandler keys, V2Rights rights) implements RouteHandler {
     private static final String PREFIX = "/v2/keys";
 
     void addTo(Routes routes, int maxRequestBytes) {
@@ -34,12 +33,13 @@ record KeysRoute(KeysHandler keys, Authenticator authenticator) implements Route
     public void serve(Exchange exchange) {
         String written = exchange.path().substring(PREFIX.length());
         Key key = Key.of(written);
-        keys.serve(key, new Rules(authenticator, exchange, written, key), exchange);
+        keys.serve(key, new Rules(rights, Callers.of(exchange), written, key), exchange);
     }
 
     @Override
     public boolean mayWrite(Exchange exchange) {
-        return authenticator.admits(Caller.of(exchange), exchange.path().substring(PREFIX.length()), true, false);
+        String written = exchange.path().substring(PREFIX.length());
+        return rights.allows(Callers.of(exchange), new Need.Write(written, Key.of(written), false, null));
     }
 
     @Override
@@ -47,40 +47,38 @@ record KeysRoute(KeysHandler keys, Authenticator authenticator) implements Route
         keys.reject(rejection, Key.of(exchange.path().substring(PREFIX.length())), exchange);
     }
 
-    private record Rules(Authenticator authenticator, Exchange exchange, String written, Key key)
-            implements KeysHandler.Gate {
+    private record Rules(V2Rights rights, Caller caller, String written, Key key) implements KeysHandler.Gate {
         @Override
-        public boolean admits(KeyRequest asked) {
-            return authenticator.admits(Caller.of(exchange), written, asked);
+        public KeyRequest admit(KeyRequest asked) {
+            Need need = Need.of(written, key, asked);
+            Optional<Forbidden> refusal = need == null ? Optional.empty() : rights.check(caller, need);
+            if (refusal.isPresent()) {
+                return new KeyRequest.Refused(
+                        new Failure(ErrorCode.UNAUTHORIZED, refusal.get().message(), 0));
+            }
+            return switch (asked) {
+                case KeyRequest.Refused _, KeyRequest.Write _ -> asked;
+                case KeyRequest.Fetch(Read read) -> {
+                    List<Key> omitted = rights.reservedFor(caller).omitted(key);
+                    yield omitted.isEmpty() ? asked : new KeyRequest.Fetch(read.without(omitted));
+                }
+                // A watch that has lost its permission must get the event, which ends it.
+                case KeyRequest.Follow(WatchRequest watch) ->
+                    new KeyRequest.Follow(watch.limitedTo(changed -> isOpen(changed) || !mayWatch(watch)));
+            };
         }
 
         @Override
-        public KeyRequest narrow(KeyRequest asked) {
-            // A watch may outlast the reservation of its keys.
-            if (!(asked instanceof KeyRequest.Follow)
-                    && !authenticator.reserved().concerns(key)) {
-                return asked;
-            }
-            Supplier<ReservedAccess> access = authenticator.reserved().of(exchange);
-            ReservedAccess now = access.get();
-            boolean recursive = Authenticator.isRecursive(asked);
-            Optional<Key> closed = asked instanceof KeyRequest.Write write
-                    ? now.barsWrite(key, recursive, write.command())
-                    : now.barsRead(key, recursive);
-            return switch (asked) {
-                case KeyRequest.Refused _ -> asked;
-                case KeyRequest _
-                when closed.isPresent() ->
-                    new KeyRequest.Refused(
-                            new Failure(ErrorCode.UNAUTHORIZED, ReservedAccess.refusal(closed.get()), 0));
-                case KeyRequest.Write _ -> asked;
-                case KeyRequest.Fetch(Read read) -> new KeyRequest.Fetch(read.without(now.omitted(key)));
-                case KeyRequest.Follow(WatchRequest watch) ->
-                    now.equals(ReservedAccess.UNRESTRICTED)
-                            ? asked
-                            : new KeyRequest.Follow(watch.limitedTo(changed ->
-                                    access.get().barsRead(changed, false).isEmpty()));
-            };
+        public boolean delivers(WatchRequest watch, Key changed) {
+            return mayWatch(watch) && isOpen(changed);
+        }
+
+        private boolean mayWatch(WatchRequest watch) {
+            return rights.allows(caller, new Need.Read(written, key, watch.recursive()));
+        }
+
+        private boolean isOpen(Key changed) {
+            return rights.reservedFor(caller).barsRead(changed, false).isEmpty();
         }
     }
 }

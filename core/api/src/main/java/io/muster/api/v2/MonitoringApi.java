@@ -7,7 +7,6 @@ import io.muster.common.bytes.MetricsText;
 import io.muster.host.process.ProcessMeters;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.Routes;
-import io.muster.http.tls.Uncertified;
 import io.muster.member.MemberStores;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
@@ -51,9 +50,7 @@ final class MonitoringApi {
     private void variables(Context context) {
         Map<String, Object> variables = new LinkedHashMap<>();
         Exchange exchange = Exchange.of(context);
-        if (!member.isPartial()
-                && authenticator.isAdmin(exchange)
-                && Uncertified.refusal(exchange.request()).isEmpty()) {
+        if (!member.isPartial() && authenticator.isAdmin(exchange)) {
             // The command line may contain a discovery token, which monitoring does not need.
             variables.put("cmdline", DebugVars.commandLine());
         }

@@ -4,6 +4,8 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.api.Dialect;
+import io.muster.api.clients.Caller;
+import io.muster.api.clients.Callers;
 import io.muster.api.console.ConsoleRoutes;
 import io.muster.api.keys.TtlRefresh;
 import io.muster.common.admission.Audience;
@@ -19,10 +21,7 @@ import io.muster.http.server.PortUsage;
 import io.muster.http.server.RouteHandler;
 import io.muster.http.server.Routes;
 import io.muster.keyspace.ErrorCode;
-import io.muster.keyspace.access.Access;
-import io.muster.keyspace.access.Role;
 import io.muster.member.MemberView;
-import io.muster.traffic.Sender;
 import io.muster.traffic.limit.LimitProtocol;
 import io.muster.traffic.limit.Throttle;
 import io.muster.traffic.limit.Turn;
@@ -45,26 +44,23 @@ final class PortThrottle {
 
     final Throttle throttle;
 
-    private final MemberView member;
-    private final V3Roots v3Roots;
     private final Supplier<Dialect> syntax;
     private final Function<Exchange, String> pageUser;
 
     /// @param pageUser the user who is logged in to the console; empty for none
     PortThrottle(
             MemberView member,
-            V3Roots v3Roots,
+            V2Rights rights,
             Supplier<Dialect> syntax,
             Function<Exchange, String> pageUser,
             PortUsage usage,
             MeterRegistry meters) {
-        this.member = member;
-        this.v3Roots = v3Roots;
         this.syntax = syntax;
         this.pageUser = pageUser;
         var room = new Throttle.Room(
                 (int) Math.min(PLACES_MAX, HeapShare.V3_CALLS.bytes() / PLACE_BYTES), usage.bodyBytes.most() / 4);
-        this.throttle = new Throttle(() -> member.cluster().clients().limits(), this::isRoot, room, Scheduler.SYSTEM);
+        this.throttle = new Throttle(
+                () -> member.cluster().clients().limits(), rights::isRootInEitherApi, room, Scheduler.SYSTEM);
         Gauge.builder("muster_throttle_waiting_requests", throttle, Throttle::waiting)
                 .description("Requests that wait because of a client's request limit.")
                 .register(meters);
@@ -76,26 +72,23 @@ final class PortThrottle {
                 .register(meters);
     }
 
-    /// Whether authentication is enabled, and gives this user the root role.
-    boolean isRoot(String name) {
-        return hasRootRole(member.access(), name) || hasRootRole(v3Roots.get(), name);
-    }
-
     /// Passes a request to its route when its limits allow, or refuses it.
     void serve(Exchange exchange, RouteHandler route) {
         if (throttle.isIdle() || exchange.route().audience() == Audience.V3_USERS || isProbe(exchange.path())) {
             route.serve(exchange);
             return;
         }
-        Sender sender = Caller.senderOf(exchange);
+        Caller caller = Callers.of(exchange);
         String loggedIn = route instanceof ConsoleRoutes ? pageUser.apply(exchange) : "";
-        Sender acting = loggedIn.isEmpty() ? sender : sender.as(loggedIn);
-        if (!throttle.appliesTo(acting) || (route instanceof KeysRoute && TtlRefresh.is(exchange, syntax.get()))) {
+        Caller acting = loggedIn.isEmpty() ? caller : caller.as(loggedIn);
+        if (!throttle.appliesTo(acting.sender(), acting.provenName())
+                || (route instanceof KeysRoute && TtlRefresh.is(exchange, syntax.get()))) {
             route.serve(exchange);
             return;
         }
         AtomicBoolean left = new AtomicBoolean();
-        CompletableFuture<Turn> turn = throttle.enter(acting, exchange.body().length, Throttle.Wait.V2, left::get);
+        CompletableFuture<Turn> turn =
+                throttle.enter(acting.sender(), exchange.body().length, Throttle.Wait.V2, left::get);
         if (turn.isDone()) {
             proceed(turn.join(), exchange, route);
             return;
@@ -114,13 +107,6 @@ final class PortThrottle {
                 exchange.callback().failed(e);
             }
         }));
-    }
-
-    private static boolean hasRootRole(Access access, String name) {
-        return access.enabled()
-                && access.user(name)
-                        .filter(user -> user.roleNames().contains(Role.ROOT))
-                        .isPresent();
     }
 
     // A load balancer that probes with an application's certificate must not take the member for unhealthy.

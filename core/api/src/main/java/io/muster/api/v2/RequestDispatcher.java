@@ -1,9 +1,10 @@
 package io.muster.api.v2;
 
+import io.muster.api.clients.Callers;
 import io.muster.api.clients.ClientTracker;
+import io.muster.api.console.ClientsConsole;
 import io.muster.api.keys.ClientSettings;
 import io.muster.common.admission.Audience;
-import io.muster.common.bytes.JsonWriter;
 import io.muster.http.server.EntryHandler;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.PlainText;
@@ -14,7 +15,6 @@ import io.muster.http.server.RouteHandler;
 import io.muster.http.server.Routes;
 import io.muster.http.tls.RequestCertificates;
 import io.muster.http.tls.RevocationsUnknown;
-import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -29,7 +29,7 @@ final class RequestDispatcher extends EntryHandler {
 
     private final V2Switch v2;
     private final BooleanSupplier hasV3Data;
-    private final CertificateGuard certificates;
+    private final V2Rights rights;
     private final PortThrottle limits;
     private final ClientTracker clients;
     private final HttpAudit audit;
@@ -40,14 +40,14 @@ final class RequestDispatcher extends EntryHandler {
             ClientSettings settings,
             V2Switch v2,
             BooleanSupplier hasV3Data,
-            CertificateGuard certificates,
+            V2Rights rights,
             PortThrottle limits,
             ClientTracker clients,
             HttpAudit audit) {
         super(routes, usage, settings.hosts(), settings.corsOrigins());
         this.v2 = v2;
         this.hasV3Data = hasV3Data;
-        this.certificates = certificates;
+        this.rights = rights;
         this.limits = limits;
         this.clients = clients;
         this.audit = audit;
@@ -93,23 +93,23 @@ final class RequestDispatcher extends EntryHandler {
         audit.begin(exchange);
         // The v3 port counts the calls of these routes, because only it knows their users.
         if (exchange.route().audience() != Audience.V3_USERS) {
-            clients.routed(exchange, Caller::userOf);
+            clients.routed(exchange, Callers::userOf);
         }
     }
 
     @Override
     protected void serve(Exchange exchange, RouteHandler route) {
         clients.served(exchange);
-        Optional<String> refusal = certificates.refusal(exchange);
-        if (refusal.isEmpty()) {
-            limits.serve(exchange, route);
-            return;
-        }
-        exchange.response().setStatus(403);
-        exchange.response().getHeaders().put(HttpHeader.CONTENT_TYPE, Routes.JSON);
-        byte[] json =
-                new JsonWriter().open().member("message", refusal.get()).close().toByteArray();
-        exchange.response().write(true, ByteBuffer.wrap(json), exchange.callback());
+        Optional<Forbidden> refusal =
+                isAdminPage(exchange) ? rights.check(Callers.of(exchange), new Need.Certificate()) : Optional.empty();
+        refusal.ifPresentOrElse(reason -> reason.send(exchange), () -> limits.serve(exchange, route));
+    }
+
+    // A proxy cannot tell which API the front page belongs to. The v3 API checks its own calls.
+    private static boolean isAdminPage(Exchange exchange) {
+        return exchange.route().audience() == Audience.V3_USERS
+                ? exchange.path().equals("/")
+                : exchange.route().path().startsWith(ClientsConsole.PATH);
     }
 
     // A snapshot is also the only backup of v3 data. Without v2, only the v3 console has a route for "/".

@@ -1,6 +1,7 @@
 package io.muster.api.v2;
 
 import io.javalin.http.Context;
+import io.javalin.http.HttpResponseException;
 import io.muster.api.keys.LargeResponse;
 import io.muster.common.admission.Audience;
 import io.muster.common.bytes.ByteSink;
@@ -66,14 +67,21 @@ final class SnapshotApi {
 
     private void send(SnapshotContent state, Context context) {
         // A starting member may have learned the permissions since admission.
-        if (Exchange.of(context).isDenied()) {
+        Exchange exchange = Exchange.of(context);
+        if (exchange.isDenied()) {
             Routes.message(context, 401, "Insufficient credentials");
             return;
         }
         context.contentType("application/octet-stream");
         // Until the cluster version is raised, earlier releases must be able to restore the file.
         boolean raised = Feature.SNAPSHOT_ORIGIN.isIn(member.cluster().version());
-        ByteSink client = LargeResponse.sink(context.outputStream());
+        ByteSink output = LargeResponse.sink(context.outputStream());
+        ByteSink client = (bytes, offset, count) -> {
+            if (exchange.isDenied()) {
+                throw new HttpResponseException(401, Forbidden.CREDENTIALS.message());
+            }
+            output.take(bytes, offset, count);
+        };
         if (state.v3Bytes() > 0) {
             BoltExport.of(state, origin).write(client);
         } else {

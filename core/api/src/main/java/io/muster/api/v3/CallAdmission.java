@@ -14,6 +14,7 @@ import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.common.cluster.Feature;
+import io.muster.grpc.log.Identity;
 import io.muster.grpc.v3.AuthEnableRequest;
 import io.muster.grpc.v3.AuthenticateRequest;
 import io.muster.grpc.v3.HealthCheckRequest;
@@ -28,6 +29,7 @@ import io.muster.traffic.limit.LimitProtocol;
 import io.muster.traffic.limit.Throttle;
 import io.muster.traffic.limit.Turn;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -85,6 +87,11 @@ final class CallAdmission implements V3Dispatcher {
                 .thenCompose(admitted -> admitted.then(call ->
                         context.read(call.identity(), true, view -> query.apply(view.inspect(call.identity())))))
                 .exceptionally(fault -> report(range, fault).result());
+    }
+
+    @Override
+    public CompletableFuture<Result<Identity>> admitRoot(V3Client client) {
+        return gate.admit(client, Requires.ROOT);
     }
 
     @Override
@@ -191,9 +198,9 @@ final class CallAdmission implements V3Dispatcher {
         if (!context.settings().enabled()) {
             return DISABLED;
         }
-        String uncertified = client.connectionRefusal();
-        if (uncertified != null) {
-            return new V3Error(V3Error.Code.PERMISSION_DENIED, uncertified);
+        Optional<String> uncertified = client.caller().missingCertificate();
+        if (uncertified.isPresent()) {
+            return new V3Error(V3Error.Code.PERMISSION_DENIED, uncertified.get());
         }
         if (context.member().isLearner()
                 && !method.name().equals(STATUS)

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.api.clients.Caller;
 import io.muster.api.v3.V3Cluster;
 import io.muster.api.v3.port.V3Port;
 import io.muster.http.page.Assets;
@@ -12,7 +13,6 @@ import io.muster.http.server.ClientLimits;
 import io.muster.http.server.PortUsage;
 import io.muster.member.v3.V3Settings;
 import io.muster.mvcc.api.Result;
-import io.muster.traffic.Sender;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.eclipse.jetty.io.ByteArrayEndPoint;
@@ -32,8 +32,7 @@ class V3SpacePartTest {
                     new V3Port.Source(V3Settings.DEFAULT, () -> cluster.dispatcher(1)),
                     new PortUsage(ClientLimits.DEFAULT, cluster.meters(1)),
                     cluster.meters(1));
-            var visit =
-                    new V3Visit(port, new ByteArrayEndPoint(), Sender.anonymous("127.0.0.1"), "", "");
+            var visit = new V3Visit(port, new ByteArrayEndPoint(), Caller.anonymous("127.0.0.1"), "", "");
 
             String partial = page(V3SpacePart.read(visit, PageFields.of(""), Duration.ZERO));
             String whole = page(V3SpacePart.read(visit, PageFields.of(""), Duration.ofMinutes(5)));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.muster.api.clients.Caller;
 import io.muster.api.v3.call.V3Client;
 import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.api.v3.call.V3Method;
@@ -17,6 +18,8 @@ import io.muster.member.TestCluster;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.traffic.Sender;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -138,8 +141,13 @@ public final class TestClient implements V3Client {
     }
 
     @Override
-    public @Nullable String certificateName() {
-        return certificateName;
+    public Caller caller() {
+        return new Caller(
+                Sender.anonymous("127.0.0.1"),
+                Objects.requireNonNullElse(certificateName, ""),
+                false,
+                Optional.empty(),
+                Caller.GUEST);
     }
 
     @Override
@@ -150,11 +158,6 @@ public final class TestClient implements V3Client {
     @Override
     public boolean requiresLeader() {
         return requiresLeader;
-    }
-
-    @Override
-    public String address() {
-        return "127.0.0.1";
     }
 
     @Override

@@ -31,6 +31,14 @@ public record Access(boolean enabled, PSortedMap<String, User> users, PSortedMap
         return Optional.ofNullable(users.get(name)).map(User::complete);
     }
 
+    /// Whether access control is on, and this user has the root role.
+    public boolean isRoot(String name) {
+        return enabled
+                && user(name)
+                        .filter(user -> user.roleNames().contains(Role.ROOT))
+                        .isPresent();
+    }
+
     public Optional<Role> role(String name) {
         return name.equals(Role.ROOT) ? Optional.of(Role.ROOT_ROLE) : Optional.ofNullable(roles.get(name));
     }

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Enforces the request limits on one member. Thread-safe; no method blocks.
 ///
@@ -36,11 +37,15 @@ public final class Throttle {
     private final Scheduler scheduler;
 
     // Guarded by this.
-    private final Map<String, NameQueue> queues = new HashMap<>();
+    private final Map<Account, NameQueue> queues = new HashMap<>();
     private int places;
     private long bytes;
     private long delayed;
     private long refused;
+
+    /// @param claimant the certificate that claims the name, so that it cannot use up the owner's rate; null if the
+    ///     name is proven
+    private record Account(String name, @Nullable String claimant) {}
 
     /// What all waiting requests may hold. One name gets half of what the others leave.
     public record Room(int requests, long bytes) {}
@@ -85,14 +90,18 @@ public final class Throttle {
         return limits.get().isEmpty();
     }
 
-    /// Whether the user or the certificate has a limit, and the sender does not act as root.
-    public boolean appliesTo(Sender sender) {
+    /// Whether the user, the certificate or the claim has a limit, and the sender does not act as root.
+    ///
+    /// @param provenName the user that the sender has proven to be; empty for none
+    public boolean appliesTo(Sender sender, String provenName) {
         Map<String, Integer> now = limits.get();
-        return (now.containsKey(sender.user()) || now.containsKey(sender.certificateName()))
-                && !isRoot.test(sender.name());
+        return (now.containsKey(sender.user())
+                        || now.containsKey(sender.certificateName())
+                        || now.containsKey(sender.claimedName()))
+                && !isRoot.test(provenName);
     }
 
-    /// Counts a request against the limits of its user and its certificate. Completes on any thread.
+    /// Counts a request against the limits of all its names. Completes on any thread.
     ///
     /// @param sender one that this throttle [#appliesTo]
     /// @param size the bytes that the request holds while it waits
@@ -100,12 +109,20 @@ public final class Throttle {
     public CompletableFuture<Turn> enter(Sender sender, long size, Wait wait, BooleanSupplier abandoned) {
         long counted = size > Allowance.FREE_BYTES ? size : 0;
         long arrival = scheduler.nanoTime();
-        CompletableFuture<Turn> first = enter(sender.name(), counted, wait, arrival, abandoned);
-        return sender.name().equals(sender.certificateName())
-                ? first
-                : first.thenCompose(turn -> turn instanceof Turn.Granted
-                        ? enter(sender.certificateName(), counted, wait, arrival, abandoned)
-                        : first);
+        List<Account> accounts = new ArrayList<>(List.of(new Account(sender.name(), null)));
+        if (!sender.certificateName().equals(sender.name())) {
+            accounts.add(new Account(sender.certificateName(), null));
+        }
+        if (!sender.claimedName().equals(sender.name()) && !sender.claimedName().equals(sender.certificateName())) {
+            accounts.add(new Account(sender.claimedName(), sender.certificateName()));
+        }
+        CompletableFuture<Turn> last = Turn.NOW;
+        for (Account account : accounts) {
+            last = last.thenCompose(turn -> turn instanceof Turn.Granted
+                    ? enter(account, counted, wait, arrival, abandoned)
+                    : CompletableFuture.completedFuture(turn));
+        }
+        return last;
     }
 
     /// The number of requests that wait for their turn or their error.
@@ -123,12 +140,12 @@ public final class Throttle {
     }
 
     private synchronized CompletableFuture<Turn> enter(
-            String name, long size, Wait wait, long arrival, BooleanSupplier abandoned) {
-        Integer rate = limits.get().get(name);
+            Account account, long size, Wait wait, long arrival, BooleanSupplier abandoned) {
+        Integer rate = limits.get().get(account.name());
         if (rate == null) {
             return Turn.NOW;
         }
-        NameQueue queue = queue(name, rate);
+        NameQueue queue = queue(account, rate);
         if (queue.waiting.isEmpty() && queue.takeToken()) {
             return Turn.NOW;
         }
@@ -153,13 +170,13 @@ public final class Throttle {
         return waiter.turn();
     }
 
-    private NameQueue queue(String name, int rate) {
-        NameQueue queue = queues.get(name);
+    private NameQueue queue(Account account, int rate) {
+        NameQueue queue = queues.get(account);
         if (queue == null) {
             Map<String, Integer> now = limits.get();
             queues.values().removeIf(old -> old.places == 0 && !now.containsKey(old.name));
-            queue = new NameQueue(name, rate, scheduler::nanoTime);
-            queues.put(name, queue);
+            queue = new NameQueue(account.name(), rate, scheduler::nanoTime);
+            queues.put(account, queue);
         }
         queue.limitTo(rate);
         return queue;

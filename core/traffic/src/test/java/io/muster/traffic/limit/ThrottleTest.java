@@ -36,13 +36,31 @@ class ThrottleTest {
     @Test
     void appliesToUsersAndCertificatesButNotToRoot() {
         limits.put("boss", 1);
-        assertTrue(throttle.appliesTo(APP));
-        assertTrue(throttle.appliesTo(sender("", "app")));
-        assertTrue(throttle.appliesTo(sender("other", "app")));
-        assertTrue(throttle.appliesTo(sender("app", "boss")));
-        assertFalse(throttle.appliesTo(sender("boss", "app")));
-        assertFalse(throttle.appliesTo(sender("App", "")));
-        assertFalse(throttle.appliesTo(sender("", "")));
+        assertTrue(applies(APP));
+        assertTrue(applies(sender("", "app")));
+        assertTrue(applies(sender("other", "app")));
+        assertTrue(applies(sender("app", "boss")));
+        assertFalse(applies(sender("boss", "app")));
+        assertFalse(applies(sender("App", "")));
+        assertFalse(applies(sender("", "")));
+    }
+
+    @Test
+    void nameThatIsOnlyShownIsNotRoot() {
+        limits.put("boss", 1);
+
+        assertTrue(throttle.appliesTo(sender("", "boss"), ""));
+        assertFalse(throttle.appliesTo(sender("", "boss"), "boss"));
+    }
+
+    @Test
+    void claimIsLimitedWithoutUsingUpTheOwnersRate() {
+        var claim = new Sender.Claim("app", List.of(), true);
+        var proxied = new Sender("", "edge", List.of(), "127.0.0.1", "", "", claim);
+
+        assertTrue(applies(proxied));
+        assertEquals(10, done(enter(proxied, 20)));
+        assertEquals(10, done(enter(APP, 20)));
     }
 
     @Test
@@ -173,6 +191,10 @@ class ThrottleTest {
         return Stream.generate(() -> throttle.enter(sender, 100, Wait.V3, () -> false))
                 .limit(count)
                 .toList();
+    }
+
+    private boolean applies(Sender sender) {
+        return throttle.appliesTo(sender, sender.name());
     }
 
     private static long done(List<CompletableFuture<Turn>> turns) {

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.proxy;
 
 import io.muster.grpc.GrpcCaller;
 import io.muster.grpc.V2Report;
+import io.muster.http.tls.ClaimedCertificates;
 import io.muster.http.tls.RequestCertificates;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -37,6 +38,8 @@ record ForwardedMetadata(Map<String, String> identity, Map<String, String> all) 
                     RequestCertificates.ADDRESS_METADATA, client.getAddress().getHostAddress());
         }
         Map<String, String> all = new HashMap<>(identity);
+        ClaimedCertificates.toPassOn(caller.connection().getEndPoint())
+                .ifPresent(chain -> all.put(ClaimedCertificates.HEADER, chain));
         for (String name : PASSED) {
             String value = caller.header().apply(name);
             if (value != null) {

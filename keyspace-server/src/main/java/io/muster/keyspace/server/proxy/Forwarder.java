@@ -5,6 +5,7 @@ import io.muster.common.os.Reason;
 import io.muster.http.client.BareClient;
 import io.muster.http.client.DroppedCaSweep;
 import io.muster.http.server.RequestTarget;
+import io.muster.http.tls.ClaimedCertificates;
 import io.muster.http.tls.ClientTls;
 import io.muster.http.tls.RequestCertificates;
 import io.muster.http.tls.Uncertified;
@@ -77,6 +78,7 @@ final class Forwarder implements AutoCloseable {
     void putHeaders(Request asked, boolean originChecked, HttpFields.Mutable headers) {
         HopByHopHeaders.copy(asked.getHeaders(), headers);
         RequestCertificates.passOn(asked, headers);
+        ClaimedCertificates.passOn(asked.getConnectionMetaData().getConnection().getEndPoint(), headers);
         Uncertified.passOn(asked, headers);
         headers.remove(HttpHeader.HOST);
         headers.remove(HttpHeader.CONTENT_LENGTH);

@@ -111,7 +111,7 @@ class Http2RoutesTest {
                             .build(),
                     BodyHandlers.ofInputStream());
             Served served = port.nextStream();
-            assertEquals("alice", served.client().certificateName());
+            assertEquals("alice", served.client().caller().certifiedUser());
             served.responses().send(WatchResponse.newBuilder().setWatchId(7).build());
             try (BufferedReader lines = lines(watch.get())) {
                 assertEquals("{\"result\":{\"watch_id\":\"7\"}}", lines.readLine());

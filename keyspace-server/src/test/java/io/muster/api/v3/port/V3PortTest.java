@@ -6,7 +6,6 @@ import static io.muster.api.v3.port.ScriptedPort.poll;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -134,7 +133,7 @@ class V3PortTest {
         assertEquals("t.1", call.client().token());
         assertTrue(call.client().requiresLeader());
         assertFalse(call.client().viaGateway());
-        assertEquals("127.0.0.1", call.client().address());
+        assertEquals("127.0.0.1", call.client().caller().sender().address());
         call.respond(PutResponse.getDefaultInstance());
         assertEquals(PutResponse.getDefaultInstance(), get(first));
 
@@ -378,11 +377,11 @@ class V3PortTest {
                     client.keyManager(certificate.toFile(), key.toFile()).build());
             var _ = kv(channel).range(RANGE);
             Call direct = secure.nextCall();
-            assertEquals("alice", direct.client().certificateName());
+            assertEquals("alice", direct.client().caller().certifiedUser());
             direct.respond(EMPTY);
             var _ = kv(channel, "x-forwarded-for", "192.0.2.1").range(RANGE);
             Call proxied = secure.nextCall();
-            assertNull(proxied.client().certificateName());
+            assertEquals("", proxied.client().caller().certifiedUser());
             proxied.respond(EMPTY);
         }
     }

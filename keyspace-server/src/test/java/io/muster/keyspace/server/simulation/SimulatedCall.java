@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.simulation;
 
 import com.google.protobuf.Message;
+import io.muster.api.clients.Caller;
 import io.muster.api.v3.call.V3Client;
 import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
@@ -88,8 +89,8 @@ final class SimulatedCall implements V3Client, V3Responses<Message> {
     }
 
     @Override
-    public @Nullable String certificateName() {
-        return null;
+    public Caller caller() {
+        return Caller.anonymous("127.0.0.1");
     }
 
     @Override
@@ -100,11 +101,6 @@ final class SimulatedCall implements V3Client, V3Responses<Message> {
     @Override
     public boolean requiresLeader() {
         return false;
-    }
-
-    @Override
-    public String address() {
-        return "127.0.0.1";
     }
 
     @Override

@@ -43,12 +43,15 @@ public sealed interface CertifiedClient {
                 .map(name -> new User(name, ByteBuffer.wrap(serial).getLong(1), commonName.isPresent()));
     }
 
-    /// The name to show for any verified certificate: its CN, or else the name that it was issued for.
+    /// The name to show for any verified certificate: its CN, or else the name that it was issued for, or else its
+    /// first SAN.
     ///
     /// It must not select a user; only the CN does.
     static Optional<String> displayName(X509Certificate verified) {
         return SubjectNames.commonName(verified.getSubjectX500Principal())
-                .or(() -> of(verified).orElse(null) instanceof User user ? Optional.of(user.name()) : Optional.empty());
+                .filter(name -> !name.isEmpty())
+                .or(() -> of(verified).orElse(null) instanceof User user ? Optional.of(user.name()) : Optional.empty())
+                .or(() -> SubjectNames.first(verified));
     }
 
     /// An application, a person or the programs of a machine. Only this kind is written to files, renewed and revoked.

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
@@ -42,6 +43,19 @@ public record SubjectNames(List<String> hosts, List<InetAddress> addresses) {
             }
         }
         return new SubjectNames(hosts, addresses);
+    }
+
+    /// The first hostname, URI, e-mail address or IP address among the SANs.
+    public static Optional<String> first(X509Certificate certificate) {
+        try {
+            return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                    .flatMap(Collection::stream)
+                    .filter(name -> List.of(HOST, URI, EMAIL, ADDRESS).contains(name.getFirst()))
+                    .map(name -> (String) name.get(1))
+                    .findFirst();
+        } catch (CertificateException _) {
+            return Optional.empty();
+        }
     }
 
     /// The common name (CN) of a subject; the last one if it has several, as in Go.

@@ -41,6 +41,7 @@ public final class ClientAdmission {
     private volatile ChainCheck revocation = _ -> {};
     // Those of the context in use, if it may skip the verification.
     private volatile @Nullable TrustedCas cas;
+    private volatile ClaimedCertificates claims = new ClaimedCertificates(null);
 
     ClientAdmission(TlsSource files, ClientAuthentication clients, TlsRules rules) {
         this.files = files;
@@ -55,11 +56,22 @@ public final class ClientAdmission {
 
     /// The client's verified certificate; empty when it sent none, or one that is not valid.
     public static Optional<X509Certificate> certificate(EndPoint endPoint) {
+        return chain(endPoint).stream().findFirst();
+    }
+
+    /// That certificate, and the CAs that the client has sent with it.
+    public static List<X509Certificate> chain(EndPoint endPoint) {
         EndPoint.SslSessionData data = endPoint.getSslSessionData();
         X509Certificate[] chain = data == null ? null : data.peerCertificates();
-        return chain == null || chain.length == 0 || uncertified(endPoint).isPresent()
-                ? Optional.empty()
-                : Optional.of(chain[0]);
+        return chain == null || uncertified(endPoint).isPresent() ? List.of() : List.of(chain);
+    }
+
+    /// The reader of the claims on a connection; empty unless its client has a verified certificate.
+    static Optional<ClaimedCertificates> claims(EndPoint endPoint) {
+        return !chain(endPoint).isEmpty()
+                        && endPoint.getSslSessionData().sslSession().getValue(JUDGED) instanceof ClientAdmission judge
+                ? Optional.of(judge.claims)
+                : Optional.empty();
     }
 
     /// The same for a session, whose handshake need not have finished. Empty until [#admit] has judged it.
@@ -90,6 +102,7 @@ public final class ClientAdmission {
         }
         SSLContext context = given.context(this::checkInHandshake, () -> clients.optional());
         cas = given.trustedCas();
+        claims = new ClaimedCertificates(cas);
         return context;
     }
 
@@ -128,7 +141,7 @@ public final class ClientAdmission {
                         .ifPresent(user -> session.putValue(USER, user));
             }
         }
-        session.putValue(JUDGED, true);
+        session.putValue(JUDGED, this);
     }
 
     private void noteIfUncertified(SSLSession session) {

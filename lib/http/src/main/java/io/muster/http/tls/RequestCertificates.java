@@ -99,10 +99,16 @@ public final class RequestCertificates {
     public static boolean isShared(Request request) {
         HttpFields headers = request.getHeaders();
         if (request.getAttribute(HEADER) == null) {
-            return PROXIED.stream().anyMatch(headers::contains);
+            return isForwarded(request);
         }
         return headers.contains(HttpHeader.FORWARDED)
                 || PROXIED.stream().anyMatch(name -> headers.getCSV(name, false).size() > 1);
+    }
+
+    /// Whether any proxy says that it has passed the request on.
+    public static boolean isForwarded(Request request) {
+        HttpFields headers = request.getHeaders();
+        return PROXIED.stream().anyMatch(headers::contains);
     }
 
     /// For a proxy: names its client in the headers that it forwards, whatever the client has claimed.

@@ -102,7 +102,7 @@ final class CredentialGate implements V3Gate {
             return users.tokens()
                     .identify(token.startsWith(BEARER) ? token.substring(BEARER.length()) : token, requires);
         }
-        String name = Objects.requireNonNullElse(client.certificateName(), "");
+        String name = client.caller().certifiedUser();
         if (!name.isEmpty()) {
             return completedFuture(client.viaGateway() ? NAME_ON_GATEWAY.result() : users.identity(name));
         }

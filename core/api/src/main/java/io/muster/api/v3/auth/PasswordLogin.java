@@ -6,6 +6,7 @@ import io.muster.grpc.v3.AuthenticateRequest;
 import io.muster.keyspace.access.User;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.traffic.Sender;
 import io.muster.traffic.limit.Throttle;
 import io.muster.traffic.limit.Turn;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,8 @@ record PasswordLogin(V3Context context, CredentialGate gate, V3Passwords passwor
     CompletableFuture<Result<String>> token(AuthenticateRequest request, V3Client client) {
         return context.log()
                 .linearize()
-                .thenCompose(ready -> ready.then(_ -> verify(request, client.address())))
+                .thenCompose(
+                        ready -> ready.then(_ -> verify(request, client.caller().sender())))
                 .thenCompose(verified -> client.turn(
                                 verified instanceof Result.Ok<User> ok
                                         ? ok.value().name()
@@ -26,23 +28,23 @@ record PasswordLogin(V3Context context, CredentialGate gate, V3Passwords passwor
                         .thenCompose(turn -> verified.then(user -> turn instanceof Turn.Refused refused
                                 ? CompletableFuture.completedFuture(
                                         new V3Error(V3Error.Code.RESOURCE_EXHAUSTED, refused.text()).<String>result())
-                                : issue(user, request, client.address()))));
+                                : issue(user, request, client.caller().sender()))));
     }
 
-    private CompletableFuture<Result<User>> verify(AuthenticateRequest request, String address) {
+    private CompletableFuture<Result<User>> verify(AuthenticateRequest request, Sender sender) {
         UserDirectory users = gate.users();
         if (users == null) {
             return CompletableFuture.completedFuture(V3Error.AUTH_NOT_ENABLED.result());
         }
         return users.withPassword(request.getName())
-                .then(user -> passwords.verify(user, request.getPassword(), address));
+                .then(user -> passwords.verify(user, request.getPassword(), sender));
     }
 
     // bcrypt is slow, so the password may have changed meanwhile. A change after this point voids the identity.
-    private CompletableFuture<Result<String>> issue(User verified, AuthenticateRequest request, String address) {
+    private CompletableFuture<Result<String>> issue(User verified, AuthenticateRequest request, Sender sender) {
         UserDirectory users = gate.users();
         if (users == null || !users.withPassword(verified.name()).equals(Result.of(verified))) {
-            return verify(request, address).thenCompose(again -> again.then(user -> issue(user, request, address)));
+            return verify(request, sender).thenCompose(again -> again.then(user -> issue(user, request, sender)));
         }
         return users.identity(verified.name()).then(users.tokens()::issue);
     }

@@ -3,7 +3,6 @@ package io.muster.api.v3.auth;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.StoredUser;
 import io.muster.keyspace.access.Access;
-import io.muster.keyspace.access.Role;
 import io.muster.keyspace.access.User;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -55,7 +54,7 @@ sealed interface UserDirectory {
         @Override
         public Result<Identity> identity(String name) {
             return access.user(name)
-                    .filter(user -> user.roleNames().contains(Role.ROOT))
+                    .filter(_ -> access.isRoot(name))
                     .map(user -> Result.of(Identity.newBuilder()
                             .setRoot(true)
                             .setUser(name)

@@ -4,7 +4,7 @@ import io.muster.api.Passwords;
 import io.muster.keyspace.access.User;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
-import java.net.InetAddress;
+import io.muster.traffic.Sender;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
@@ -44,9 +44,9 @@ record V3Passwords(Passwords passwords, BooleanSupplier refusesLong) {
     }
 
     /// The user, if this is its password.
-    CompletableFuture<Result<User>> verify(User user, String password, String address) {
+    CompletableFuture<Result<User>> verify(User user, String password, Sender sender) {
         return passwords
-                .fits(user, password, parse(address))
+                .fits(user, password, sender)
                 .<Result<User>>thenApply(fits -> fits ? Result.of(user) : V3Error.AUTH_FAILED.result())
                 .exceptionally(V3Passwords::refusal);
     }
@@ -57,15 +57,6 @@ record V3Passwords(Passwords passwords, BooleanSupplier refusesLong) {
                     .matches();
         } catch (IllegalArgumentException e) {
             return false;
-        }
-    }
-
-    private static InetAddress parse(String address) {
-        try {
-            return InetAddress.ofLiteral(address);
-        } catch (IllegalArgumentException e) {
-            // a Unix socket
-            return InetAddress.getLoopbackAddress();
         }
     }
 

@@ -17,6 +17,10 @@ public final class ReservedCalls {
     /// The error for such a call, which has been admitted as root's; null if it may proceed.
     public static @Nullable V3Error refusal(V3Call call, MemberStores member) {
         boolean unchecked = call.identity().getUser().isEmpty();
-        return unchecked && call.client().isApplication() && !member.reserved().isEmpty() ? NEEDS_ROOT : null;
+        return unchecked
+                        && call.client().caller().isApplication()
+                        && !member.reserved().isEmpty()
+                ? NEEDS_ROOT
+                : null;
     }
 }

@@ -1,6 +1,7 @@
 package io.muster.api.v3.call;
 
 import com.google.protobuf.Message;
+import io.muster.api.clients.Caller;
 import io.muster.common.admission.ConnectionShares;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.traffic.limit.Throttle;
@@ -15,19 +16,8 @@ public interface V3Client {
     @Nullable
     String token();
 
-    /// The common name of a verified client certificate.
-    @Nullable
-    String certificateName();
-
-    /// Why the client may not use v3 at all; null if its connection allows it.
-    default @Nullable String connectionRefusal() {
-        return null;
-    }
-
-    /// Whether it connects with a certificate from the cluster secret, and is not known to have root's.
-    default boolean isApplication() {
-        return false;
-    }
+    /// Has the user once the call is admitted.
+    Caller caller();
 
     /// Whether the call came through the JSON gateway.
     boolean viaGateway();
@@ -59,9 +49,6 @@ public interface V3Client {
     default ConnectionShares shares() {
         return ConnectionShares.NONE;
     }
-
-    /// The client's IP address, without a port.
-    String address();
 
     /// The memory for building a unary response at once. It is released when the call ends, or once it has returned
     /// [ResponseMemory#FULL].

@@ -9,7 +9,6 @@ import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.ResponseHeader;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.access.Access;
-import io.muster.keyspace.access.Role;
 import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.condition.JobStatus;
 import io.muster.member.MemberView;
@@ -256,8 +255,8 @@ public record V3Context(
             return V3Error.USER_EMPTY;
         }
         return v2.user(identity.getUser())
-                        .filter(user -> user.roleNames().contains(Role.ROOT)
-                                && user.passwordHash().equals(identity.getV2PasswordHash()))
+                        .filter(user ->
+                                v2.isRoot(user.name()) && user.passwordHash().equals(identity.getV2PasswordHash()))
                         .isPresent()
                 ? null
                 : V3Error.INVALID_TOKEN;

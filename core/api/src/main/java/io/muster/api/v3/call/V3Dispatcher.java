@@ -1,8 +1,10 @@
 package io.muster.api.v3.call;
 
 import com.google.protobuf.Message;
+import io.muster.grpc.log.Identity;
 import io.muster.mvcc.Inspector;
 import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -19,6 +21,11 @@ public interface V3Dispatcher {
     /// Runs a query of the console, which is admitted like a linearizable range. The future never completes
     /// exceptionally.
     <A> CompletableFuture<Result<A>> inspect(V3Client client, Function<Inspector, Result<A>> query);
+
+    /// The identity of a client that is a root user, for the routes outside v3.
+    default CompletableFuture<Result<Identity>> admitRoot(V3Client client) {
+        return CompletableFuture.completedFuture(V3Error.PERMISSION_DENIED.result());
+    }
 
     /// Reads the parts of the replies. This one does so in its caller.
     default PartReader parts() {

@@ -120,12 +120,7 @@ final class SnapshotStream implements V3Requests<SnapshotRequest> {
     private void run(SnapshotContent state) {
         try {
             // The member may have learned of other permissions since it admitted the call.
-            V3Error denied = context.check(call.identity(), Requires.ROOT);
-            denied = denied == null ? ReservedCalls.refusal(call, context.member()) : denied;
-            if (denied != null) {
-                responses.fail(denied);
-                return;
-            }
+            requirePermission();
             long begun = context.scheduler().nanoTime();
             Pieces blobs = new Pieces(BLOB_BYTES, this::send);
             byte[] hash = BoltExport.of(state, origin).write(size -> remaining = size, blobs);
@@ -133,8 +128,8 @@ final class SnapshotStream implements V3Requests<SnapshotRequest> {
             send(hash);
             durations.record(context.scheduler().nanoTime() - begun, TimeUnit.NANOSECONDS);
             responses.complete();
-        } catch (CancellationException e) {
-            responses.fail(STALLED);
+        } catch (Ended e) {
+            responses.fail(e.error);
         } catch (DamagedStoreException e) {
             context.log().damaged(e);
             responses.fail(new V3Error(
@@ -153,6 +148,7 @@ final class SnapshotStream implements V3Requests<SnapshotRequest> {
 
     private void send(byte[] blob) {
         awaitClient();
+        requirePermission();
         // The hash is not counted.
         remaining = Math.max(0, remaining - blob.length);
         responses.send(SnapshotResponse.newBuilder()
@@ -165,12 +161,31 @@ final class SnapshotStream implements V3Requests<SnapshotRequest> {
         try {
             while (ended || !responses.isReady()) {
                 if (ended || !wakeUps.tryAcquire(STALL_MINUTES, TimeUnit.MINUTES)) {
-                    throw new CancellationException();
+                    throw new Ended(STALLED);
                 }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CancellationException();
+            throw new Ended(STALLED);
+        }
+    }
+
+    private void requirePermission() {
+        V3Error denied = context.check(call.identity(), Requires.ROOT);
+        denied = denied == null ? ReservedCalls.refusal(call, context.member()) : denied;
+        if (denied != null) {
+            throw new Ended(denied);
+        }
+    }
+
+    /// Stops the export.
+    private static final class Ended extends CancellationException {
+        private static final long serialVersionUID = 1L;
+
+        private final transient V3Error error;
+
+        Ended(V3Error error) {
+            this.error = error;
         }
     }
 }

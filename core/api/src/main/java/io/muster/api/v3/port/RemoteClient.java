@@ -1,24 +1,17 @@
 package io.muster.api.v3.port;
 
 import com.google.protobuf.Message;
-import io.muster.api.clients.Senders;
+import io.muster.api.clients.Caller;
 import io.muster.api.v3.call.V3Client;
 import io.muster.common.admission.Allowance;
 import io.muster.common.admission.ConnectionShares;
 import io.muster.grpc.V2Report;
-import io.muster.http.tls.ClientAdmission;
-import io.muster.http.tls.RequestCertificates;
-import io.muster.http.tls.Uncertified;
-import io.muster.keyspace.access.User;
 import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.V3Error;
 import io.muster.traffic.Sender;
 import io.muster.traffic.limit.Throttle;
 import io.muster.traffic.limit.Turn;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -34,27 +27,23 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     private static final int JSON_FACTOR = 3;
 
     private final boolean viaGateway;
-    private final boolean certified;
     private final @Nullable String token;
-    private final @Nullable String certificateName;
-    private final @Nullable String connectionRefusal;
     private final @Nullable String apiVersion;
     private final boolean requiresLeader;
     private final boolean wantsV2Report;
-    private final InetAddress address;
     private final ConnectionShares shares;
     private final Allowance memory;
     private final Throttle throttle;
     private volatile @Nullable CompletionStage<Void> errorDue;
     private final CompletionStage<Void> ended;
     private final EndPoint endPoint;
-    private volatile Sender sender;
+    private volatile Caller caller;
     private Runnable onIdentified = () -> {};
 
     /// @param metadata reads gRPC metadata, or its equivalent on the gateway, by its name in lower case
     public RemoteClient(
             EndPoint endPoint,
-            Sender sender,
+            Caller caller,
             boolean viaGateway,
             Function<String, @Nullable String> metadata,
             ConnectionShares shares,
@@ -62,37 +51,17 @@ public final class RemoteClient implements V3Client, ResponseMemory {
             Throttle throttle,
             CompletionStage<Void> ended) {
         this.endPoint = endPoint;
-        this.sender = sender;
+        this.caller = caller;
         this.viaGateway = viaGateway;
-        this.certified = RequestCertificates.isCertified(endPoint);
         String given = metadata.apply("token");
         this.token = given != null ? given : metadata.apply("authorization");
-        this.certificateName = certificateName(endPoint, viaGateway, metadata).orElse(null);
-        this.connectionRefusal = Uncertified.refusal(endPoint).orElse(null);
         this.apiVersion = metadata.apply("client-api-version");
         this.requiresLeader = "true".equals(metadata.apply("hasleader"));
         this.wantsV2Report = "true".equals(metadata.apply(V2Report.METADATA));
-        this.address = endPoint.getRemoteSocketAddress() instanceof InetSocketAddress remote
-                ? remote.getAddress()
-                : InetAddress.getLoopbackAddress();
         this.shares = shares;
         this.memory = memory;
         this.throttle = throttle;
         this.ended = ended;
-    }
-
-    // A proxy shows its own certificate for every client. So does one in front of a proxy that forwards certificates.
-    private static Optional<String> certificateName(
-            EndPoint endPoint, boolean viaGateway, Function<String, @Nullable String> metadata) {
-        String via = metadata.apply("via");
-        boolean other = metadata.apply("forwarded") != null || metadata.apply("x-forwarded-for") != null;
-        if (via == null) {
-            return other ? Optional.empty() : ClientAdmission.commonName(endPoint);
-        }
-        // On the gateway, the client chooses all metadata.
-        return viaGateway || other || via.contains(",")
-                ? Optional.empty()
-                : Senders.forwardedCommonName(endPoint, metadata);
     }
 
     EndPoint endPoint() {
@@ -106,18 +75,18 @@ public final class RemoteClient implements V3Client, ResponseMemory {
 
     /// Has the user once the call is admitted.
     public Sender sender() {
-        return sender;
+        return caller.sender();
     }
 
     @Override
     public void identified(String user) {
-        sender = sender.as(user);
+        caller = caller.as(user);
         onIdentified.run();
     }
 
     @Override
     public boolean isLimited() {
-        return throttle.appliesTo(sender());
+        return throttle.appliesTo(caller.sender(), caller.provenName());
     }
 
     @Override
@@ -125,12 +94,12 @@ public final class RemoteClient implements V3Client, ResponseMemory {
         if (throttle.isIdle()) {
             return Turn.NOW;
         }
-        Sender acting = user.isEmpty() ? sender() : sender().as(user);
-        if (!throttle.appliesTo(acting)) {
+        Caller acting = user.isEmpty() ? caller : caller.as(user);
+        if (!throttle.appliesTo(acting.sender(), acting.provenName())) {
             return Turn.NOW;
         }
         long bytes = (long) request.getSerializedSize() * (viaGateway ? JSON_FACTOR : 1);
-        return throttle.enter(acting, bytes, wait, ended.toCompletableFuture()::isDone)
+        return throttle.enter(acting.sender(), bytes, wait, ended.toCompletableFuture()::isDone)
                 .thenApply(turn -> {
                     errorDue = turn instanceof Turn.Refused refused ? refused.due() : null;
                     return turn;
@@ -148,18 +117,8 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     }
 
     @Override
-    public @Nullable String certificateName() {
-        return certificateName;
-    }
-
-    @Override
-    public @Nullable String connectionRefusal() {
-        return connectionRefusal;
-    }
-
-    @Override
-    public boolean isApplication() {
-        return certified && !User.ROOT.equals(certificateName);
+    public Caller caller() {
+        return caller;
     }
 
     @Override
@@ -180,11 +139,6 @@ public final class RemoteClient implements V3Client, ResponseMemory {
     @Override
     public ConnectionShares shares() {
         return shares;
-    }
-
-    @Override
-    public String address() {
-        return address.getHostAddress();
     }
 
     @Override

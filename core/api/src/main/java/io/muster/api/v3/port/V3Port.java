@@ -1,6 +1,7 @@
 package io.muster.api.v3.port;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.api.clients.Caller;
 import io.muster.api.clients.ClientTracker;
 import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.api.v3.response.PartMemory;
@@ -11,12 +12,15 @@ import io.muster.common.admission.MemoryPool;
 import io.muster.common.net.RequestStream;
 import io.muster.common.os.HeapShare;
 import io.muster.grpc.GrpcPort;
+import io.muster.grpc.log.Identity;
 import io.muster.host.loop.Scheduler;
 import io.muster.http.server.Http2Service;
 import io.muster.http.server.PortUsage;
 import io.muster.member.v3.V3Settings;
+import io.muster.mvcc.api.Result;
 import io.muster.traffic.audit.Audit;
 import io.muster.traffic.limit.Throttle;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -132,6 +136,15 @@ public final class V3Port implements Http2Service, AutoCloseable {
             });
         }
         return loaded.copy();
+    }
+
+    /// The root user that a token belongs to. Never blocks.
+    public CompletableFuture<Optional<String>> rootOf(String token, Caller caller) {
+        return CompletableFuture.supplyAsync(source.dispatcher(), Thread::startVirtualThread)
+                .thenCompose(dispatcher -> dispatcher.admitRoot(new TokenClient(token, caller)))
+                .thenApply(admitted -> admitted instanceof Result.Ok<Identity>(Identity root)
+                        ? Optional.of(root.getUser())
+                        : Optional.empty());
     }
 
     /// The way into the API. The first call takes a moment, so it must not run on a selector's thread.

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.muster.api.clients.Caller;
 import io.muster.api.v3.V3Cluster;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Reply;
@@ -115,7 +116,7 @@ class CallAuditTest {
         try (var memory = port.responseMemory(ConnectionShares.NONE)) {
             var client = new RemoteClient(
                     new ByteArrayEndPoint(),
-                    AuditEvent.MEMBER,
+                    Caller.anonymous(""),
                     false,
                     _ -> null,
                     ConnectionShares.NONE,
