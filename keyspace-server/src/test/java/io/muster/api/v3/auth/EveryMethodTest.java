@@ -26,8 +26,11 @@ import io.muster.grpc.V3MethodTable;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.AuthDisableRequest;
+import io.muster.grpc.v3.AuthUserGrantRoleRequest;
+import io.muster.grpc.v3.AuthUserRevokeRoleRequest;
 import io.muster.grpc.v3.LeaseKeepAliveRequest;
 import io.muster.grpc.v3.LeaseKeepAliveResponse;
+import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.TxnRequest;
@@ -143,6 +146,62 @@ class EveryMethodTest {
             AuthCalls.assertMustResume(watch, USER_EMPTY);
             keepAlive.request(renewal);
             assertEquals(Optional.of(USER_EMPTY), keepAlive.awaitEnd());
+        }
+    }
+
+    @Test
+    void everyStreamEndsWithItsPermission() {
+        // Several messages of a range or a snapshot.
+        for (int i = 0; i < 4; i++) {
+            guest.put("large/" + i, "v".repeat(700_000));
+        }
+        long lease = guest.grant(600);
+        call(guest, PutRequest.class, "key: 'leased' lease: " + lease);
+        AuthCalls.addUser(guest, "eve");
+        AuthCalls.enable(guest);
+        TestClient root = login(guest, "root", "pw");
+
+        for (V3Method<?, ?> method : methods().toList()) {
+            if (method instanceof V3Method.Streaming && !PUBLIC.contains(name(method))) {
+                Message request =
+                        switch (name(method)) {
+                            case "Watch/Watch" -> request(WatchRequest.class, "create_request { key: 'x/1' }");
+                            case "Lease/LeaseKeepAlive" -> request(LeaseKeepAliveRequest.class, "ID: " + lease);
+                            case "KV/RangeStream" -> request(RangeRequest.class, "key: 'large/' range_end: 'large0'");
+                            case "Election/Observe", "Maintenance/Snapshot" -> sample(method.request());
+                            default -> throw new AssertionError("add a request for " + method.name());
+                        };
+                call(root, AuthUserGrantRoleRequest.class, "user: 'eve' role: 'root'");
+                assertEnds(method, request.getClass(), method.response().getClass(), request, root);
+            }
+        }
+    }
+
+    private <Q extends Message, A extends Message> void assertEnds(
+            V3Method<?, ?> method, Class<Q> type, Class<A> response, Message request, TestClient root) {
+        try (TestStream<Q, A> stream = login(guest, "eve", "pw").open(type, response)) {
+            // A download would otherwise be complete before the change.
+            boolean isDownload = !(request instanceof WatchRequest || request instanceof LeaseKeepAliveRequest);
+            stream.divert(reply -> {
+                stream.setReady(!isDownload);
+                stream.restoreTransport();
+                stream.send(reply);
+            });
+            stream.request(type.cast(request));
+            var _ = stream.next();
+
+            call(root, AuthUserRevokeRoleRequest.class, "name: 'eve' role: 'root'");
+            root.put("x/1", "confidential");
+            stream.setReady(true);
+            if (request instanceof LeaseKeepAliveRequest) {
+                stream.request(type.cast(request));
+            }
+
+            Result<A> next = stream.nextOrError();
+            assertTrue(
+                    next instanceof Result.Failed<A> failed
+                            && failed.error().text().endsWith(PERMISSION_DENIED.text()),
+                    method.name());
         }
     }
 

@@ -1,0 +1,121 @@
+package io.muster.keyspace.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.http.tls.ClaimedCertificates;
+import io.muster.keyspace.fixture.TestAuthority;
+import io.muster.keyspace.server.AccessSetup.Kind;
+import io.muster.keyspace.server.Servers.Place;
+import io.muster.testing.Eventually;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A client has the same name in the inventory, the audit log, request limits and the limit of wrong passwords.
+@Tag("integration")
+class CallerNamesTest {
+    private static final String KEY = "/v2/keys/app/k";
+    private static final String RIGHT = AccessClient.basic("app", "pw");
+
+    private final List<AutoCloseable> opened = new ArrayList<>();
+
+    @TempDir
+    private Path root;
+
+    @AfterEach
+    void stop() throws Exception {
+        for (AutoCloseable each : opened.reversed()) {
+            each.close();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OWN_CA, false, false", "OWN_CA, true, true", "OWN_CA, false, true", "SECRET, false, true"})
+    void clientIsListedAuditedLimitedAndToldFromAGuesser(Kind kind, boolean inCn, boolean proxied) throws Exception {
+        AccessSetup setup = start(kind);
+        Place to = proxied ? setup.proxy : setup.member;
+        AccessClient admin = client(setup, "root", true, setup.member);
+        AccessClient billing = client(setup, "billing", inCn, to);
+        AccessClient guesser = client(setup, "stray", inCn, to);
+
+        billing.must("", "PUT", KEY, "value=1");
+        Eventually.await("the inventory", () -> admin.must("", "GET", "/muster/clients", "")
+                .contains("billing"));
+        Eventually.await("the audit line", () -> Files.readString(root.resolve("audit.log"))
+                .contains("billing"));
+
+        admin.must("", "POST", "/muster/limits/set", "{'name':'billing','perSecond':1}");
+        Eventually.await("a delayed request", () -> {
+            billing.must("", "GET", KEY, "");
+            return admin.must("", "GET", "/metrics", "")
+                    .matches("(?s).*\\nmuster_throttle_delayed_requests\\w* [1-9].*");
+        });
+        assertEquals(403, billing.status("", "POST", "/muster/limits/remove", "{'name':'billing'}"));
+        admin.must("", "POST", "/muster/limits/remove", "{'name':'billing'}");
+
+        admin.enableV2();
+        assertTrue(isStopped(guesser, _ -> ""));
+        assertEquals(200, billing.status(RIGHT, "GET", KEY, ""));
+    }
+
+    @Test
+    void forgedClaimsAndAddressesGiveNoFurtherGuesses() throws Exception {
+        AccessSetup setup = start(Kind.OWN_CA);
+        client(setup, "root", true, setup.member).enableV2();
+        TestAuthority own = new TestAuthority("ca");
+
+        assertTrue(isStopped(client(setup, "stray", true, setup.member), i -> AccessSetup.claim(own, "client" + i)));
+    }
+
+    @Test
+    void claimOfAnotherClientDoesNotLockItOut() throws Exception {
+        AccessSetup setup = start(Kind.OWN_CA);
+        client(setup, "root", true, setup.member).enableV2();
+        String claim = setup.claim("billing");
+
+        assertTrue(isStopped(client(setup, "stray", true, setup.member), _ -> claim));
+        for (Place place : List.of(setup.member, setup.proxy)) {
+            assertEquals(404, client(setup, "billing", true, place).status(RIGHT, "GET", KEY, ""));
+        }
+    }
+
+    private interface Claims {
+        String of(int guess) throws Exception;
+    }
+
+    private static boolean isStopped(AccessClient guesser, Claims claims) throws Exception {
+        for (int i = 0; i < 40; i++) {
+            var guess = guesser.request(AccessClient.basic("app", "guess" + i), "GET", KEY, "")
+                    .header("X-Forwarded-For", "192.0.2." + i)
+                    .header(ClaimedCertificates.HEADER, claims.of(i));
+            if (guesser.send(guess).statusCode() == 429) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private AccessSetup start(Kind kind) throws Exception {
+        var setup = new AccessSetup(kind, root);
+        opened.add(setup);
+        setup.secure.servers.start(setup.member, setup.flags(setup.member, "--audit-log=" + root.resolve("audit.log")));
+        setup.secure.servers.startProxy(setup.proxy, setup.flags(setup.proxy, "--proxy=on"));
+        AccessClient first = client(setup, "root", true, setup.proxy);
+        Eventually.await("a write through the proxy", () -> first.status("", "PUT", "/v2/keys/ready", "value=1") < 300);
+        return setup;
+    }
+
+    private AccessClient client(AccessSetup setup, String name, boolean inCn, Place to) throws Exception {
+        var client = new AccessClient(setup.certificate(name, inCn), to);
+        opened.add(client);
+        return client;
+    }
+}
