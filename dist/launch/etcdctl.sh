@@ -25,4 +25,7 @@ esac
 # colours are for people, and only where these have not said otherwise
 if [ -t 1 ] && [ -z "${NO_COLOR:-}" ] && [ "${TERM:-dumb}" != dumb ]; then
     jvm_options="$jvm_options -Dmuster.terminal=true"
+elif [ -t 1 ]; then
+    # tables still have to fit
+    jvm_options="$jvm_options -Dmuster.terminal=plain"
 fi

@@ -232,6 +232,20 @@ tests:
         exp_samples:
           - {labels: '{alertname="ClientCertificateExpiring",instance="a"}', value: 1}
 
+  - name: a trusted CA that is due on a, a certificate that has expired on b, and one that was renewed on c
+    interval: 1m
+    input_series:
+      - {series: 'muster_condition{job="muster",instance="a",check="trusted-ca-file"}', values: 1x20}
+      - {series: 'muster_condition{job="muster",instance="b",check="peer-cert-file"}', values: 2x20}
+      - {series: 'muster_condition{job="muster",instance="c",check="cert-file"}', values: 1x9 0x10}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 14m
+        exp_samples:
+          - {labels: '{alertname="CertificateExpiring",instance="a"}', value: 1}
+          - {labels: '{alertname="CertificateExpiring",instance="b"}', value: 1}
+          - {labels: '{alertname="ConditionIsError",instance="b"}', value: 1}
+
   - name: a lost token on a, a dead job on b, and an open port and a short failure on c
     interval: 1m
     input_series:

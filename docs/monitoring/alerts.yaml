@@ -131,6 +131,14 @@ groups:
           summary: "A machine has held the reboot lock for 30 minutes, which blocks other reboots"
           action: "Find the holder with locksmithctl status. Start that machine, or release its lock slot with locksmithctl unlock ID."
           runbook_url: file:///opt/muster/manual/docs/runbooks/reboot-lock.html
+      - alert: CertificateExpiring
+        expr: muster_condition{check=~".*(cert|ca)-file"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate in the file of --{{ $labels.check }} at {{ $labels.instance }} expires soon, or has expired"
+          action: "Run etcdctl doctor, which names it. Renew it and overwrite the file; the server reloads it."
+          runbook_url: file:///opt/muster/manual/docs/runbooks/certificate-expiry.html
       - alert: ClientCertificateExpiring
         expr: muster_client_certificates_expiring > 0
         for: 1m
@@ -171,9 +179,9 @@ groups:
           summary: "{{ $labels.instance }} reports the error {{ $labels.check }}"
           action: "Run etcdctl doctor with this server among the endpoints, and follow its remedy."
           runbook_url: file:///opt/muster/manual/docs/runbooks/background-job.html
-      # Open ports may be intended, and the backup has its own alerts.
+      # Open ports may be intended, and the backup and certificates have their own alerts.
       - alert: ConditionPersists
-        expr: muster_condition{check!~"auth-(v2|v3|peer|proxy)|backup-(age|target)|client-certificate|secret-clients"} == 1
+        expr: muster_condition{check!~"auth-(v2|v3|peer|proxy)|backup-(age|target)|.*(cert|ca)-file|client-certificate|secret-clients"} == 1
         for: 10m
         labels: {severity: warning}
         annotations:

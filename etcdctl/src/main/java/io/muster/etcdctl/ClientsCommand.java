@@ -9,6 +9,7 @@ import io.muster.common.os.Reason;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.etcdctl.v3.Printer;
 import io.muster.etcdctl.v3.Printer.Format;
+import io.muster.etcdctl.v3.TerminalTable;
 import io.muster.etcdctl.v3.V3Command;
 import io.muster.etcdctl.v3.V3Options;
 import io.muster.etcdctl.v3.V3Table;
@@ -23,6 +24,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The command `clients`. Any member reports the clients of all.
 final class ClientsCommand {
@@ -45,6 +48,19 @@ final class ClientsCommand {
             "EXPIRES",
             "MEMBERS",
             "NOTES");
+    private static final List<String> TERMINAL_HEADS = List.of(
+            "NAME",
+            "ADDRESS",
+            "REQ/S",
+            "BYTES/S",
+            "LIMIT",
+            "WATCHES",
+            "TOP PREFIX",
+            "SEEN",
+            "EXPIRES",
+            "ISSUER",
+            "SERIAL",
+            "MEMBERS");
 
     private final V3Options options;
     private final Printer printer;
@@ -105,11 +121,13 @@ final class ClientsCommand {
         if (json) {
             printer.line(ClientJson.write(report));
         } else {
-            printer.line(V3Table.of(
-                    HEADS,
-                    ClientRow.of(report, rowsMax).stream()
-                            .map(ClientsCommand::cells)
-                            .toList()));
+            List<ClientRow> rows = ClientRow.of(report, rowsMax);
+            printer.line(
+                    printer.format() == Format.SIMPLE && TerminalTable.isWanted()
+                            ? forTerminal(rows)
+                            : V3Table.of(
+                                    HEADS,
+                                    rows.stream().map(ClientsCommand::cells).toList()));
             report.restarts().forEach(restart -> printer.warn("Note: " + restart));
         }
         report.gaps().forEach(gap -> printer.warn("Warning: " + gap));
@@ -128,6 +146,32 @@ final class ClientsCommand {
                 row.issuer(),
                 row.expires(),
                 row.members(),
+                Stream.concat(row.connected() ? Stream.of("connected") : Stream.empty(), row.notes().stream())
+                        .collect(Collectors.joining(", ")));
+    }
+
+    static String forTerminal(List<ClientRow> rows) {
+        return TerminalTable.of(
+                TERMINAL_HEADS,
+                TERMINAL_HEADS.indexOf("EXPIRES"),
+                rows.stream().map(ClientsCommand::terminalRow).toList());
+    }
+
+    private static TerminalTable.Row terminalRow(ClientRow row) {
+        return new TerminalTable.Row(
+                List.of(
+                        row.name(),
+                        row.address(),
+                        row.requests(),
+                        row.bytes(),
+                        row.limit(),
+                        row.watches(),
+                        row.prefixes().isEmpty() ? "" : row.prefixes().getFirst(),
+                        row.seen(),
+                        row.expiryDate(),
+                        row.issuer(),
+                        row.serial(),
+                        row.members()),
                 String.join(", ", row.notes()));
     }
 

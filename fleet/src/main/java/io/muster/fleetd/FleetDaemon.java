@@ -62,7 +62,7 @@ public final class FleetDaemon {
         Options options = source.read();
         if (!options.text("verbosity", "0").equals("0")) {
             // before the first logger is made
-            System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "debug");
+            System.setProperty("org.slf4j.simpleLogger.log.io.muster", "debug");
         }
         String id = Files.readString(MACHINE_ID).strip();
         if (id.isEmpty()) {

@@ -152,6 +152,13 @@ final class Browser implements AutoCloseable {
                         phone));
     }
 
+    /// Sets the size of the viewport, until the next call of [#phone].
+    void screen(int width, int height) {
+        command(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+    }
+
     /// Takes a picture of the whole page.
     void picture(Path file) {
         Map<String, Object> taken =

@@ -103,6 +103,29 @@ class ConsoleIT extends InBrowser {
     }
 
     @Test
+    void twentyClientsFitOnAScreen() throws Exception {
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            for (int i = 0; i < 25; i++) {
+                HttpRequest read = HttpRequest.newBuilder(URI.create(url + "/v2/keys/" + "long".repeat(i) + "/key"))
+                        .header(
+                                "X-Forwarded-For",
+                                i % 2 == 0 ? "192.0.2." + (100 + i) : "2001:db8:aaaa:bbbb:cccc:dddd:eeee:" + i)
+                        .build();
+                http.send(read, BodyHandlers.discarding());
+            }
+        }
+        browser.screen(1280, 800);
+        browser.open(url + "/clients");
+        browser.await("#clients", "192.0.2.124");
+
+        assertEquals(true, browser.run("""
+                const table = document.getElementById('clients');
+                return table.tBodies[0].rows[19].getBoundingClientRect().bottom <= innerHeight
+                    && table.offsetWidth <= table.parentElement.clientWidth;"""));
+        browser.pictures(PICTURES, "many-clients");
+    }
+
+    @Test
     void keyIsMadeByKeyboardAndNobodyIsOverwrittenInSilence() throws Exception {
         browser.open(url + "/keys");
         browser.tabTo("summary New key");
@@ -227,6 +250,8 @@ class ConsoleIT extends InBrowser {
             assertEquals(0, browser.all("#clients").size(), "ann is no administrator");
             logIn("root", "roots");
             browser.await("h1", "Clients");
+            browser.find("nav a[href='/kv']").click();
+            browser.await("h1", "All v3 keys");
             assertEquals(2, browser.complaints().size());
             browser.find("nav button").click();
             browser.await("h1", "Log in");
@@ -332,6 +357,8 @@ class ConsoleIT extends InBrowser {
             browser.await("#error", "or no root role.");
             logIn("root", "roots");
             browser.await("#clients", "bob");
+            browser.find("nav a[href='/kv']").click();
+            browser.await("h1", "All v3 keys");
             browser.find("nav button").click();
             browser.await("h1", "Log in");
             assertEquals(3, browser.complaints().size());

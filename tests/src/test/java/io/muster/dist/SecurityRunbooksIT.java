@@ -48,12 +48,14 @@ class SecurityRunbooksIT {
             m1.settings.putAll(Map.of(prefix + "CERT_FILE", "member.crt", prefix + "KEY_FILE", "member.key"));
         }
         var _ = Prerequisites.program("openssl", "openssl");
-        m1.type(NEW_CERTIFICATE + " -days 365 -subj /CN=ca -keyout ca.key -out ca.crt");
-        issue(m1, 1);
+        m1.type(NEW_CERTIFICATE + " -days 1 -subj /CN=ca -keyout ca.key -out ca.crt");
+        issue(m1, 90);
+        m1.type("cat ca.crt >> member.crt");
         start(m1);
 
         awaitRunbook(m1, "certificate-expiry");
         page.await(0, 0, m1::run);
+        m1.type("openssl req -x509 -key ca.key -days 365 -subj /CN=ca -out ca.crt");
         issue(m1, 90);
         page.await(1, 0, m1::run);
 

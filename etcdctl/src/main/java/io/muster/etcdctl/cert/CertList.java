@@ -4,13 +4,15 @@ import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
 import io.muster.common.bytes.JsonWriter;
 import io.muster.common.cluster.Feature;
+import io.muster.common.tls.CertificateExpiry;
 import io.muster.etcdctl.v3.HolderClient;
 import io.muster.etcdctl.v3.Invocation;
+import io.muster.etcdctl.v3.Printer;
+import io.muster.etcdctl.v3.TerminalTable;
 import io.muster.member.cluster.CertificateProtocol;
 import io.muster.member.cluster.CertificateProtocol.CertificateList;
 import io.muster.member.cluster.CertificateProtocol.ListQuery;
 import io.muster.member.cluster.CertificateProtocol.ListedCertificate;
-import io.muster.traffic.inventory.ShownCertificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
@@ -62,15 +64,25 @@ final class CertList {
         list.generations().keySet().forEach(name -> byName.put(name, new Row(name, null, REVOKED)));
         list.certificates().forEach(each -> byName.put(each.name(), new Row(each.name(), each, state(each, list))));
         List<Row> rows = List.copyOf(byName.values());
-        run.printer()
-                .rows(
-                        HEADS,
-                        rows.stream().map(Row::cells).toList(),
-                        json -> json.open()
-                                .member("certificates", rows, (out, row) -> row.writeTo(out))
-                                .member("warnings", list.gaps(), JsonWriter::string)
-                                .close(),
-                        () -> {});
+        if (run.printer().format() == Printer.Format.SIMPLE && TerminalTable.isWanted()) {
+            run.printer()
+                    .line(TerminalTable.of(
+                            HEADS,
+                            HEADS.size(),
+                            rows.stream()
+                                    .map(row -> new TerminalTable.Row(row.cells(), ""))
+                                    .toList()));
+        } else {
+            run.printer()
+                    .rows(
+                            HEADS,
+                            rows.stream().map(Row::cells).toList(),
+                            json -> json.open()
+                                    .member("certificates", rows, (out, row) -> row.writeTo(out))
+                                    .member("warnings", list.gaps(), JsonWriter::string)
+                                    .close(),
+                            () -> {});
+        }
         run.printer().warn(GAPS);
         list.gaps().forEach(gap -> run.printer().warn("Warning: " + gap));
         return ExitCode.OK;
@@ -107,14 +119,11 @@ final class CertList {
         if (certificate.expires() < list.now()) {
             return "expired";
         }
-        var shown = new ShownCertificate(
+        var expiry = new CertificateExpiry(
                 certificate.name(),
-                ShownCertificate.Kind.ISSUED,
-                certificate.secret(),
-                "",
-                certificate.issued(),
+                CertificateExpiry.Position.LEAF,
                 certificate.expires(),
-                certificate.generation());
-        return shown.isDue(Instant.ofEpochSecond(list.now())) ? "expires soon" : "valid";
+                certificate.expires() - certificate.issued());
+        return expiry.isDue(Instant.ofEpochSecond(list.now())) ? "expires soon" : "valid";
     }
 }

@@ -20,6 +20,7 @@ final class ConditionMeters implements MeterBinder {
     private static final Set<String> CHECKS = Stream.of(
                     Stream.of(BackgroundJob.values()).map(BackgroundJob::check),
                     Stream.of(Exposure.values()).map(each -> each.warning().check()),
+                    ServerCertificates.CHECKS.stream(),
                     Stream.of(
                             ConditionList.THREAD,
                             "audit",

@@ -370,8 +370,8 @@ public final class KeyspaceServer implements RunningServer {
 
     private static int serve(ServerConfig config) throws StartFailure {
         if (config.logging().debug()) {
-            // The property is read once, when the first logger is created.
-            System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "debug");
+            // A logger reads the property when it is created. Libraries keep their level, or they would log data.
+            System.setProperty("org.slf4j.simpleLogger.log.io.muster", "debug");
         }
         LogOutputs.install(config.logging().outputs());
         LogFormat.install(config);

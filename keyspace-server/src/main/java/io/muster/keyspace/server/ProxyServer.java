@@ -6,6 +6,7 @@ import io.muster.common.os.ServiceCondition;
 import io.muster.common.tls.UnusableTls;
 import io.muster.host.process.StartFailure;
 import io.muster.http.server.ClientSockets;
+import io.muster.http.tls.CertificateMeters;
 import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.condition.ConditionList;
 import io.muster.keyspace.membership.MemberInfo;
@@ -113,7 +114,10 @@ public final class ProxyServer implements RunningServer {
         var conditions = new ConditionList(System::nanoTime);
         conditions.include(new OpenPorts(config, tls)::ofProxy);
         conditions.include(() -> tls.conditions(config.tls()));
+        var certificates = new ServerCertificates(tls, "");
+        conditions.include(certificates::conditions);
         var meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        new CertificateMeters(certificates::ends).bindTo(meters);
         new ConditionMeters(conditions).bindTo(meters);
         // A proxy forwards with its own certificate, so it must not admit a client that the members would reject.
         TlsFollower rules = new TlsFollower(tls, tls.policy());

@@ -25,10 +25,8 @@ import io.muster.storage.DataDir;
 import io.muster.storage.UnusableDataDir;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -161,26 +159,6 @@ record ServerTlsSetup(
                 "",
                 problem,
                 "correct the file; the server reloads it without a restart");
-    }
-
-    /// When the certificates in use expire, in seconds since 1970, by the flag that names each.
-    Map<String, Long> expiries() {
-        Map<String, Long> ends = new TreeMap<>();
-        Optional<TlsFiles.Validity> ofPeers = Optional.ofNullable(peers).flatMap(ServerTls::validity);
-        Optional.ofNullable(clients).flatMap(ServerTls::validity).ifPresent(validity -> put("", validity, ends));
-        ofPeers.ifPresent(validity -> put("peer-", validity, ends));
-        toPeers.validity()
-                .filter(validity -> ofPeers.isPresent() && !validity.equals(ofPeers.get()))
-                .ifPresent(validity ->
-                        ends.put("peer-client-cert-file", validity.certificate().getEpochSecond()));
-        return ends;
-    }
-
-    private static void put(String prefix, TlsFiles.Validity validity, Map<String, Long> ends) {
-        ends.put(prefix + "cert-file", validity.certificate().getEpochSecond());
-        if (validity.ca() != null) {
-            ends.put(prefix + "trusted-ca-file", validity.ca().getEpochSecond());
-        }
     }
 
     static String refusal(UnusableTls cause) {

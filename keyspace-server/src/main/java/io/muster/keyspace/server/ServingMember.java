@@ -147,13 +147,17 @@ record ServingMember(Member member, Optional<Services> services, MemberAudit aud
         audit.reportTo(conditions, meters);
         backup.ifPresent(job -> conditions.include(job::warnings));
         conditions.include(() -> tls.conditions(config.tls()));
+        var certificates = new ServerCertificates(tls, Long.toHexString(member.id()));
+        conditions.include(certificates::conditions);
+        // So that the log warns even if nobody asks. It reads files, which the engine's thread must not.
+        member.repeat(() -> Thread.startVirtualThread(certificates::conditions), Duration.ofSeconds(10));
         new ConditionMeters(conditions).bindTo(meters);
         var scaleDown = new CompletableFuture<Optional<ScaleDown>>();
         ReplacementRehearsal.of(config, member, tls.toPeers(), publisher, scaleDown)
                 .ifPresent(member::healWith);
         member.report(vitals);
         VoterReadiness.attachTo(member, launch.joined() && config.promotesProxy());
-        new CertificateMeters(tls::expiries).bindTo(meters);
+        new CertificateMeters(certificates::ends).bindTo(meters);
         Optional<SecretUpkeep> secret = SecretUpkeep.begin(
                 config, tls, () -> member.cluster().revocations().generations(), member::hasCaughtUp, conditions);
         secret.ifPresent(upkeep -> upkeep.confirmWith(member));
@@ -188,6 +192,7 @@ record ServingMember(Member member, Optional<Services> services, MemberAudit aud
             member.close();
             throw e;
         }
+        certificates.include(api::clientCas);
         LOG.info("serving clients on {}", config.addresses().listenClients());
         launch.metrics().serve(api::addMonitoringTo);
         var _ = member.v3InUse().thenCompose(_ -> api.v3Loaded());

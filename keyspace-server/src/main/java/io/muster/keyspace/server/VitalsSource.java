@@ -54,7 +54,6 @@ record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Po
                         Math.max(diskPercent(config.dataDir()), diskPercent(wal)),
                         percent(v3.bytes(), config.v3().quotaBytes()),
                         v3.alarms(),
-                        tls.expiries(),
                         openApis(v3),
                         new V2Switch(member, policy.emulation()).outlastsV3Auth(),
                         tls.toPeers().secrets(),

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The v3 pages admit whom the v3 API admits.
 @Tag("integration")
@@ -130,6 +132,55 @@ class V3ConsoleAccessTest {
         assertShows(browser.get(200, "/kv/key?key=/private/a"), "hunter2");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"v2", "v3", "v2 v3"})
+    void rootLogsInAndOutOnceOnAnyPage(String apis) throws Exception {
+        start();
+        putSecrets();
+        // v3 authentication closes a v2 API that was never used.
+        Eventually.await("a write", () -> servers.put(place, "/a", "1") / 100 == 2);
+        enable(apis, "roots");
+
+        for (String base : List.of("", "/kv", "/clients")) {
+            expect(303, browser.post(base + "/log-in", "name", "root", "password", "roots"));
+            for (String page : List.of("/", "/keys", "/kv/key?key=/private/a", "/clients")) {
+                assertShows(browser.get(200, page), "Log out root");
+            }
+
+            String session = browser.cookie;
+            expect(303, browser.post(base + "/log-out"));
+            browser.cookie = session;
+            browser.get(apis.contains("v2") ? 403 : 200, "/keys");
+            browser.get(403, "/clients");
+            browser.get(403, "/kv");
+        }
+    }
+
+    @Test
+    void rootOfOneApiDoesNotBecomeThatOfTheOther() throws Exception {
+        start();
+        putSecrets();
+        enable("v2 v3", "other");
+
+        browser.logIn(303, "root", "roots");
+        browser.get(200, "/kv");
+        browser.get(403, "/keys");
+        browser.get(403, "/clients");
+        expect(303, browser.post("/log-out"));
+
+        expect(303, browser.post("/log-in", "name", "root", "password", "other"));
+        browser.get(200, "/clients");
+        assertSecretsHidden("<h1>Log in</h1>");
+
+        browser.logIn(303, "root", "roots");
+        browser.get(200, "/kv");
+        browser.get(200, "/keys");
+
+        browser.logIn(303, "ann", "anns");
+        browser.get(403, "/keys");
+        browser.get(403, "/clients");
+    }
+
     @Test
     void frontPageShowsTheStoreOnlyToAdministrators() throws Exception {
         servers.start(place, "--compat=2.3", "--bcrypt-cost=4", "--quota-backend-bytes=1048576");
@@ -232,6 +283,22 @@ class V3ConsoleAccessTest {
             String page = browser.get(403, address);
             assertShows(page, headline);
             assertFalse(page.contains("hunter2"), address);
+        }
+    }
+
+    private void enable(String apis, String v2Password) throws Exception {
+        if (apis.contains("v2")) {
+            String root = "{\"user\":\"root\",\"password\":\"" + v2Password + "\"}";
+            expect(201, servers.send("PUT", place, "/v2/auth/users/root", "application/json", root));
+            String guest = "{\"role\":\"guest\",\"permissions\":{\"kv\":{\"read\":[],\"write\":[]}}}";
+            expect(201, servers.send("PUT", place, "/v2/auth/roles/guest", "application/json", guest));
+            expect(200, servers.send("PUT", place, "/v2/auth/enable", "application/json", ""));
+            browser.token = browser.api("auth/authenticate", "{'name':'root','password':'" + v2Password + "'}")
+                    .path("token")
+                    .asText();
+        }
+        if (apis.contains("v3")) {
+            enableV3();
         }
     }
 

@@ -3,6 +3,7 @@ package io.muster.api.clients;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.common.tls.CertificateExpiry;
 import io.muster.member.MemberStatus;
 import io.muster.traffic.inventory.CertificateFindings;
 import io.muster.traffic.inventory.ClientInventory;
@@ -69,6 +70,11 @@ public final class ClientMonitor implements AutoCloseable {
         tracker.attachTo(port);
         repeat(tracker::tick);
         repeat(this::round);
+    }
+
+    /// The trusted CAs on which the client certificates in use depend.
+    public List<CertificateExpiry> trustedCas() {
+        return findings.trustedCas();
     }
 
     @Override

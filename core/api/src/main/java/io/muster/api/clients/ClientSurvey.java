@@ -2,6 +2,8 @@ package io.muster.api.clients;
 
 import io.muster.common.secret.RotationFile;
 import io.muster.common.secret.SecretFile;
+import io.muster.http.server.HttpServerSetup;
+import io.muster.http.tls.ServerTls;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.ClientReports;
 import io.muster.member.MemberStatus;
@@ -21,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reports this member's clients, and collects those of the other members. Thread-safe.
@@ -32,6 +35,7 @@ public final class ClientSurvey {
     private final MemberStatus member;
     private final ClientTracker tracker;
     private final Optional<SecretFile> secret;
+    private final Optional<ServerTls> tls;
     private final long started = System.nanoTime();
 
     // The last secret that was the only one. In a rotation by hand, nothing else tells which of two is the old one.
@@ -41,10 +45,17 @@ public final class ClientSurvey {
     private CompletableFuture<?> running = CompletableFuture.allOf();
     private @Nullable CompletableFuture<ClusterClients> next;
 
-    public ClientSurvey(MemberStatus member, ClientTracker tracker, Optional<SecretFile> secret) {
+    public ClientSurvey(
+            MemberStatus member,
+            ClientTracker tracker,
+            Optional<SecretFile> secret,
+            List<HttpServerSetup.Listener> sockets) {
         this.member = member;
         this.tracker = tracker;
         this.secret = secret;
+        this.tls = sockets.stream()
+                .flatMap(socket -> Stream.ofNullable(socket.tls()))
+                .findFirst();
         var _ = oldSecrets();
         member.clientReports().ifPresent(reports -> reports.respondWith(question -> ClientJson.write(own(question))));
     }
@@ -152,6 +163,7 @@ public final class ClientSurvey {
                         wanted,
                         member.name(),
                         host(),
+                        tls.map(ServerTls::trustedCas).orElse(List.of()),
                         shown -> !trusted.isEmpty()
                                 && shown.kind() == ShownCertificate.Kind.ISSUED
                                 && (!trusted.contains(shown.issuer())

@@ -1,6 +1,6 @@
 package io.muster.api.console;
 
-/// The navigation of a page, and the user who is logged in to the API that the page shows.
+/// The navigation of a page, and the user who is logged in.
 ///
 /// @param v2 whether the member has pages for v2 keys
 /// @param v3 whether it has pages for v3 keys

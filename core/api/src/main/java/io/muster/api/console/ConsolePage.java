@@ -27,8 +27,10 @@ record ConsolePage(
     record LogInPart(String name, String error) {}
 
     Banner banner() {
-        String user = visitor.isGuarded() ? visitor.name() : "";
-        String logIn = visitor.isGuarded() && user.isEmpty() ? Console.LOG_IN + "?back=" + PageFields.encode(here) : "";
+        String user = visitor.isGuarded() && !visitor.name().isEmpty() ? visitor.name() : visitor.loggedIn();
+        String logIn = visitor.isGuarded() && visitor.name().isEmpty()
+                ? Console.LOG_IN + "?back=" + PageFields.encode(here)
+                : "";
         return new Banner(true, v3, section(), user, logIn);
     }
 

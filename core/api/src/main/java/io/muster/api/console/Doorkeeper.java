@@ -1,5 +1,6 @@
 package io.muster.api.console;
 
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.Request;
@@ -30,6 +31,38 @@ public interface Doorkeeper {
             Callback callback,
             Consumer<Boolean> service);
 
-    /// Ends the session of a request.
+    /// The login of a request for the v3 pages.
+    ///
+    /// @param user empty unless somebody is logged in
+    /// @param token empty unless the v3 API has accepted the user
+    /// @param untried the password of a login on another page, which the v3 API has not checked yet
+    record V3Login(String user, String token, Optional<String> untried) {
+        @Override
+        public String toString() {
+            return user;
+        }
+    }
+
+    V3Login v3Login(Request request);
+
+    /// Forgets the untried password, which the v3 API has now checked.
+    ///
+    /// @param token that of the session from now on; may be empty
+    void triedV3(Request request, String token);
+
+    /// Begins a session for a user whom the v3 API has accepted. It also counts for the other pages if they accept
+    /// the same password.
+    ///
+    /// @param service must not block
+    void logInAfterV3(
+            String name,
+            String password,
+            String token,
+            Request request,
+            Response response,
+            Callback callback,
+            Runnable service);
+
+    /// Ends the session of a request, for all pages.
     void logOut(Request request, Response response);
 }

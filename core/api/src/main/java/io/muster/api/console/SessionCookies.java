@@ -2,10 +2,14 @@ package io.muster.api.console;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.muster.common.bytes.Utf8;
+import io.muster.common.tls.Digests;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.eclipse.jetty.http.HttpCookie;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -27,18 +31,23 @@ public final class SessionCookies<T> {
         this.cookieName = name + "-" + Long.toHexString(memberId);
     }
 
-    /// Begins a session, whose cookie is in the response.
-    public void begin(T credentials, Request request, Response response) {
-        byte[] id = new byte[ID_BYTES];
-        random.nextBytes(id);
-        String session = Base64.getUrlEncoder().encodeToString(id);
-        sessions.put(session, credentials);
-        Response.putCookie(response, cookie(session, request));
+    /// Begins a session, whose cookie is in the response, in place of that of the request.
+    ///
+    /// @param credentials given the means to keep a secret in the new session
+    /// @return the name of the session
+    public String begin(Function<Seal, T> credentials, Request request, Response response) {
+        byte[] bytes = new byte[ID_BYTES];
+        random.nextBytes(bytes);
+        String id = Base64.getUrlEncoder().encodeToString(bytes);
+        id(request).map(SessionCookies::name).ifPresent(sessions::invalidate);
+        sessions.put(name(id), credentials.apply(new Seal(id)));
+        Response.putCookie(response, cookie(id, request));
+        return name(id);
     }
 
-    /// The ID of a request's open session. Asking keeps the session alive.
+    /// The name of a request's open session. Asking keeps the session alive.
     public Optional<String> use(Request request) {
-        return id(request).filter(id -> sessions.getIfPresent(id) != null);
+        return id(request).map(SessionCookies::name).filter(name -> sessions.getIfPresent(name) != null);
     }
 
     /// The credentials of a session that is still open. Asking does not keep the session alive.
@@ -46,11 +55,26 @@ public final class SessionCookies<T> {
         return Optional.ofNullable(sessions.policy().getIfPresentQuietly(session));
     }
 
+    /// Changes the credentials of a session, unless it has ended.
+    public void update(String session, UnaryOperator<T> change) {
+        sessions.asMap().computeIfPresent(session, (_, credentials) -> change.apply(credentials));
+    }
+
+    /// The seal of a request that has a session.
+    public Seal seal(Request request) {
+        return new Seal(id(request).orElseThrow());
+    }
+
     /// Ends the session of a request.
     public void end(Request request, Response response) {
-        id(request).ifPresent(sessions::invalidate);
+        id(request).map(SessionCookies::name).ifPresent(sessions::invalidate);
         Response.putCookie(
                 response, HttpCookie.build(cookie("", request)).maxAge(0).build());
+    }
+
+    // Only the browser keeps the ID.
+    private static String name(String id) {
+        return Base64.getEncoder().encodeToString(Digests.sha256().digest(Utf8.encode(id)));
     }
 
     private Optional<String> id(Request request) {

@@ -22,19 +22,24 @@ import io.muster.http.server.RequestTarget;
 import io.muster.http.server.RouteHandler;
 import io.muster.member.MemberStores;
 import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
 
-/// Serves the pages of v3 keys. A session holds the token that the v3 API has issued, and lasts no longer than it.
+/// Serves the pages of v3 keys. A session counts for them only as long as the token that the v3 API has issued.
 public final class V3Console implements RouteHandler {
     private static final Duration SCAN_TIME = Duration.ofSeconds(10);
+
+    private static final Set<V3Error.Code> TEMPORARY =
+            Set.of(V3Error.Code.UNAVAILABLE, V3Error.Code.RESOURCE_EXHAUSTED);
 
     // Short enough for a response header.
     private static final Pattern OWN_PAGE =
@@ -45,28 +50,30 @@ public final class V3Console implements RouteHandler {
     private final BooleanSupplier v2;
     private final Overview overview;
     private final StoreFacts store;
-    private final SessionCookies<Login> sessions;
+    private final Doorkeeper doorkeeper;
     private final PageSender pages;
     private final Assets assets = new Assets();
     private final PageTemplates templates = new PageTemplates(V3Console.class);
     private final Map<String, Template> compiled = new ConcurrentHashMap<>();
-
-    private record Login(String user, String token) {
-        static final Login NONE = new Login("", "");
-    }
 
     record Framed(Assets assets, String title, Banner banner, Object part) {}
 
     /// @param cors the other pages that may send forms
     /// @param v2 whether the member has pages for v2 keys
     public V3Console(
-            MemberStores member, V3Port port, PortUsage usage, Cors cors, BooleanSupplier v2, StoreFacts store) {
+            MemberStores member,
+            V3Port port,
+            Doorkeeper doorkeeper,
+            PortUsage usage,
+            Cors cors,
+            BooleanSupplier v2,
+            StoreFacts store) {
         this.port = port;
         this.cors = cors;
         this.v2 = v2;
         this.store = store;
         this.overview = new Overview(member);
-        this.sessions = new SessionCookies<>("muster-v3", member.id());
+        this.doorkeeper = doorkeeper;
         // With turns of their own, pages that wait for a quorum do not delay the page that explains why.
         this.pages = new PageSender(usage.responseBytes);
     }
@@ -74,10 +81,15 @@ public final class V3Console implements RouteHandler {
     /// Responds to a request for one of the [V3ConsoleRoutes], and blocks until then.
     @Override
     public void serve(Exchange exchange) {
-        Login login = sessions.use(exchange.request()).flatMap(sessions::peek).orElse(Login.NONE);
+        Doorkeeper.V3Login login = doorkeeper.v3Login(exchange.request());
         EndPoint endPoint =
                 exchange.request().getConnectionMetaData().getConnection().getEndPoint();
         V3Visit visit = new V3Visit(port, endPoint, Callers.ofGateway(exchange.request()), login.user(), login.token());
+        boolean changesLogin =
+                List.of(V3ConsoleRoutes.LOG_IN, V3ConsoleRoutes.LOG_OUT).contains(exchange.path());
+        if (login.untried().isPresent() && !changesLogin) {
+            visit = carryOver(visit, login.untried().get(), exchange);
+        }
         if (exchange.path().equals("/")) {
             members(visit, exchange);
         } else if (exchange.request().getMethod().equals("GET")) {
@@ -86,13 +98,40 @@ public final class V3Console implements RouteHandler {
             PlainText.sendAndClose(
                     403, Cors.refusal(exchange.request()) + "\n", exchange.response(), exchange.callback());
         } else if (exchange.path().equals(V3ConsoleRoutes.LOG_OUT)) {
-            sessions.end(exchange.request(), exchange.response());
+            doorkeeper.logOut(exchange.request(), exchange.response());
             Console.moveOn(V3ConsoleRoutes.PREFIX, exchange.response(), exchange.callback());
         } else if (exchange.path().equals(V3ConsoleRoutes.LOG_IN)) {
             logIn(visit, exchange);
         } else {
             write(visit, exchange);
         }
+    }
+
+    // Not at the login itself, which needs no quorum, and must not start the v3 services of a v2-only member.
+    private V3Visit carryOver(V3Visit visit, String password, Exchange exchange) {
+        switch (authenticate(visit, visit.user(), password)) {
+            case Result.Ok<AuthenticateResponse> ok -> {
+                String token = ok.value().getToken();
+                doorkeeper.triedV3(exchange.request(), token);
+                return new V3Visit(port, visit.endPoint(), visit.caller(), visit.user(), token);
+            }
+            case Result.Failed<AuthenticateResponse> failed -> {
+                if (!TEMPORARY.contains(failed.error().code())) {
+                    doorkeeper.triedV3(exchange.request(), visit.token());
+                }
+                return visit;
+            }
+        }
+    }
+
+    private static Result<AuthenticateResponse> authenticate(V3Visit visit, String name, String password) {
+        return visit.call(
+                "etcdserverpb.Auth/Authenticate",
+                AuthenticateRequest.newBuilder()
+                        .setName(name)
+                        .setPassword(password)
+                        .build(),
+                AuthenticateResponse.class);
     }
 
     private void members(V3Visit visit, Exchange exchange) {
@@ -149,19 +188,21 @@ public final class V3Console implements RouteHandler {
     private void logIn(V3Visit visit, Exchange exchange) {
         PageFields form = form(exchange);
         String back = ownPage(form.get("back"));
-        AuthenticateRequest request = AuthenticateRequest.newBuilder()
-                .setName(form.asWritten("name"))
-                .setPassword(form.asWritten("password"))
-                .build();
-        switch (visit.call("etcdserverpb.Auth/Authenticate", request, AuthenticateResponse.class)) {
-            case Result.Ok<AuthenticateResponse> ok -> {
-                sessions.begin(
-                        new Login(request.getName(), ok.value().getToken()), exchange.request(), exchange.response());
-                Console.moveOn(back, exchange.response(), exchange.callback());
-            }
+        String name = form.asWritten("name");
+        String password = form.asWritten("password");
+        switch (authenticate(visit, name, password)) {
+            case Result.Ok<AuthenticateResponse> ok ->
+                doorkeeper.logInAfterV3(
+                        name,
+                        password,
+                        ok.value().getToken(),
+                        exchange.request(),
+                        exchange.response(),
+                        exchange.callback(),
+                        () -> Console.moveOn(back, exchange.response(), exchange.callback()));
             case Result.Failed<AuthenticateResponse> failed ->
                 pages.send(
-                        framed(V3Refusal.ofLogIn(failed.error(), request.getName(), back), visit),
+                        framed(V3Refusal.ofLogIn(failed.error(), name, back), visit),
                         exchange.response(),
                         exchange.callback());
         }
@@ -172,8 +213,7 @@ public final class V3Console implements RouteHandler {
     }
 
     private Page framed(V3View view, V3Visit visit, Banner.Section section) {
-        boolean asksForLogIn = view.part() instanceof V3Refusal refusal && refusal.entry() != null;
-        Banner banner = new Banner(v2.getAsBoolean(), true, section, asksForLogIn ? "" : visit.user(), "");
+        Banner banner = new Banner(v2.getAsBoolean(), true, section, visit.user(), "");
         return new Page(
                 view.status(),
                 compiled.computeIfAbsent(view.template(), templates::compile),

@@ -9,6 +9,9 @@ public interface Visitor {
     /// The user's name; empty for a guest.
     String name();
 
+    /// The user who has logged in on any page, even if v2 does not know them; empty for none.
+    String loggedIn();
+
     /// Whether access control is on.
     boolean isGuarded();
 

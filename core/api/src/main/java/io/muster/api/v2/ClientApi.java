@@ -22,6 +22,7 @@ import io.muster.api.v3.port.V3Port;
 import io.muster.common.admission.Audience;
 import io.muster.common.admission.StoreDescriptors;
 import io.muster.common.secret.SecretSettings;
+import io.muster.common.tls.CertificateExpiry;
 import io.muster.http.server.Cors;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.HttpServerSetup;
@@ -119,7 +120,7 @@ public final class ClientApi implements AutoCloseable {
         this.secret = secret;
         this.closeRevoked = closeRevoked;
         this.servesV3 = servesV3;
-        this.clients = new ClientSurvey(member, this.v3.clients(), secret.map(SecretSettings::file));
+        this.clients = new ClientSurvey(member, this.v3.clients(), secret.map(SecretSettings::file), sockets);
         this.clientMonitor = new ClientMonitor(member, this.v3.clients(), clients, meters);
         this.javalin = Javalin.create(config -> configure(config, sockets, settings));
     }
@@ -194,6 +195,11 @@ public final class ClientApi implements AutoCloseable {
     /// See [V3Port#loaded]. Health checks wait for it.
     public CompletableFuture<Void> v3Loaded() {
         return v3.loaded();
+    }
+
+    /// The trusted CAs on which the certificates of this port's clients depend.
+    public List<CertificateExpiry> clientCas() {
+        return clientMonitor.trustedCas();
     }
 
     /// Stops accepting clients, ends open requests and releases the ports.
@@ -316,7 +322,8 @@ public final class ClientApi implements AutoCloseable {
 
     private synchronized RouteHandler v3Console() {
         if (v3Console == null) {
-            v3Console = new V3Console(member, v3, usage, new Cors(settings.corsOrigins()), v2::isOpen, storeFacts);
+            v3Console = new V3Console(
+                    member, v3, sessions(), usage, new Cors(settings.corsOrigins()), v2::isOpen, storeFacts);
         }
         return v3Console;
     }

@@ -1,5 +1,6 @@
 package io.muster.member.doctor;
 
+import io.muster.common.tls.CertificateExpiry;
 import io.muster.keyspace.membership.ClientUrls;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.cluster.FirstStartProtocol;
@@ -8,7 +9,6 @@ import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Vitals;
 import io.muster.member.repair.RepairAdvice;
 import io.muster.member.voters.Observed;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,7 +24,6 @@ final class MemberChecks {
     // Planned restarts are rarer, and systemd restarts the packaged units after 10 s.
     private static final int LOOP_LOSSES = 3;
     private static final int DISK_WARNING_PERCENT = 90;
-    private static final Duration EXPIRY_WARNING = Duration.ofDays(30);
 
     private static final String READ_LOG =
             "find the cause with node-agent status or in its log; if it does not restart, check the network";
@@ -324,6 +323,7 @@ final class MemberChecks {
         return each.vitals().orElseThrow().clockMillis() - each.askedMillis();
     }
 
+    // For a member of an earlier release, which does not judge its own.
     private void certificates(Vitals vitals) {
         Instant now = Instant.ofEpochMilli(vitals.clockMillis());
         vitals.expiries().forEach((flag, seconds) -> {
@@ -332,7 +332,7 @@ final class MemberChecks {
                     "renew it and overwrite the file of --" + flag + "; the member reloads it without a restart";
             if (end.isBefore(now)) {
                 error(flag, "has a certificate that expired at " + end, remedy);
-            } else if (end.isBefore(now.plus(EXPIRY_WARNING))) {
+            } else if (CertificateExpiry.at(seconds).isDue(now)) {
                 warning(flag, "has a certificate that expires at " + end, remedy);
             }
         });

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param diskPercent the used share of its fullest disk
 /// @param quotaPercent the used share of its v3 quota; 0 without one
 /// @param alarms the names of the active v3 alarms
-/// @param expiries when its certificates expire, in seconds since 1970, by the flag that names each
+/// @param expiries when its certificates expire, in seconds since 1970, by the flag that names each; only from
+///     releases up to 0.4.0, since later ones report an expiry among their conditions
 /// @param openApis those of `v2` and `v3` that other machines can write to without credentials
 /// @param keepsV2 whether it serves v2 under v3 authentication; null from a release before 0.3.0
 /// @param targetSize the number of voters that the cluster is meant to have; 0 from a release before 0.3.0

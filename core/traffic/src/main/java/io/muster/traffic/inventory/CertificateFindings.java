@@ -1,5 +1,6 @@
 package io.muster.traffic.inventory;
 
+import io.muster.common.tls.CertificateExpiry;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import java.time.Duration;
 import java.time.Instant;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -46,7 +48,7 @@ public record CertificateFindings(
             }
             Predicate<Predicate<ShownCertificate>> stays =
                     suitable -> !client.hasMoved(namesakes.getOrDefault(namesakeKey(client), List.of()), suitable);
-            boolean current = stays.test(next -> next.expiresAt() > shown.expiresAt());
+            boolean current = stays.test(next -> next.usableUntil() > shown.usableUntil());
             boolean due = current && shown.isDue(now);
             boolean endangered = oldSecrets.contains(shown.issuer())
                     && (client.connected() || shown.remaining(now).isPositive())
@@ -54,11 +56,20 @@ public record CertificateFindings(
             addIf(current, shown, inUse);
             addIf(due, shown, expiring);
             addIf(endangered, shown, old);
-            if ((due || endangered) && !client.connected()) {
+            if (((current && shown.firstDue(now).isPresent()) || endangered) && !client.connected()) {
                 doubtful.add(shown.name());
             }
         }
         return new CertificateFindings(byExpiry(inUse), byExpiry(expiring), byExpiry(old), doubtful);
+    }
+
+    /// The trusted CAs on which the certificates in use depend.
+    public List<CertificateExpiry> trustedCas() {
+        return inUse.stream()
+                .flatMap(shown -> shown.cas().stream())
+                .filter(ca -> ca.position() == CertificateExpiry.Position.TRUSTED)
+                .distinct()
+                .toList();
     }
 
     /// The warnings of `doctor`.
@@ -105,8 +116,12 @@ public record CertificateFindings(
     }
 
     static String expiry(ShownCertificate shown, Instant now) {
-        Duration left = shown.remaining(now);
-        return left.isNegative() ? "expired " + ClientText.time(left) + " ago" : "expires in " + ClientText.time(left);
+        Optional<CertificateExpiry> ca =
+                shown.firstDue(now).filter(due -> due.position() != CertificateExpiry.Position.LEAF);
+        Duration left = ca.map(due -> Duration.between(now, due.end())).orElse(shown.remaining(now));
+        return (left.isNegative() ? "expired " + ClientText.time(left) + " ago" : "expires in " + ClientText.time(left))
+                + ca.map(due -> " with its CA " + ClientText.printable(due.subject()))
+                        .orElse("");
     }
 
     private String usersOf(String secret) {

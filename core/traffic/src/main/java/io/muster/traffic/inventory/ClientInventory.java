@@ -1,5 +1,6 @@
 package io.muster.traffic.inventory;
 
+import io.muster.common.tls.ChainDates;
 import io.muster.traffic.Sender;
 import java.math.BigInteger;
 import java.security.cert.X509Certificate;
@@ -36,12 +37,15 @@ public final class ClientInventory {
     private final Loss anyLoss = new Loss();
     private final Loss certificateLoss = new Loss();
 
+    /// @param cas a hash of the CAs that come with the certificate, which may be renewed without it
     private record Identity(
             String name,
             String address,
             String via,
             @Nullable X500Principal issuer,
-            @Nullable BigInteger serial) {}
+            @Nullable BigInteger serial,
+            int cas,
+            String claimedBy) {}
 
     // The values must not change during a sort.
     private record Ranked(Identity identity, TrackedClient client, double load, long requests, long absentNanos) {}
@@ -68,6 +72,31 @@ public final class ClientInventory {
 
     /// Finds or adds a client. Use a [TrackedConnection] for requests.
     public TrackedClient client(Sender sender) {
+        Sender.Claim claim = sender.claim();
+        if (claim == null) {
+            return client(sender, "");
+        }
+        String proxy = sender.certificateName();
+        // A user that the proxy's own certificate has selected says nothing about its client.
+        String user = sender.user().equals(proxy) ? "" : sender.user();
+        return client(
+                new Sender(
+                        user,
+                        claim.name(),
+                        claim.chain(),
+                        sender.address(),
+                        sender.proxy(),
+                        sender.forwardedFor(),
+                        null),
+                proxy.isEmpty() ? sender.address() : ClientText.shorten(proxy));
+    }
+
+    /// The proxy that has made a sender's claim.
+    TrackedClient claimant(Sender sender) {
+        return client(new Sender("", sender.certificateName(), sender.chain(), sender.address(), "", "", null));
+    }
+
+    private TrackedClient client(Sender sender, String claimedBy) {
         X509Certificate certificate = sender.certificate();
         // Each run of etcdctl issues itself another certificate.
         boolean automatic = certificate != null && ShownCertificate.isAutomatic(sender, certificate);
@@ -77,10 +106,14 @@ public final class ClientInventory {
                 claimed ? sender.forwardedFor() : sender.address(),
                 claimed ? sender.address() : sender.proxy(),
                 certificate == null ? null : certificate.getIssuerX500Principal(),
-                certificate == null || automatic ? null : certificate.getSerialNumber());
+                certificate == null || automatic ? null : certificate.getSerialNumber(),
+                certificate == null
+                        ? 0
+                        : sender.chain().subList(1, sender.chain().size()).hashCode(),
+                claimedBy);
         TrackedClient known = clients.get(identity);
         if (known == null) {
-            return add(identity, certificate == null ? null : ShownCertificate.of(sender, certificate));
+            return add(identity, certificate == null ? null : ShownCertificate.of(sender, certificate), sender.chain());
         }
         ShownCertificate shown = known.certificate;
         if (certificate != null
@@ -107,18 +140,21 @@ public final class ClientInventory {
     ///
     /// @param member the name of this member
     /// @param host this member's host, for clients that use a loopback address
+    /// @param trusted the CAs that the member trusts
     /// @param rejected whether the member no longer accepts a certificate
     public List<SeenClient> list(
             Predicate<@Nullable ShownCertificate> wanted,
             String member,
             String host,
+            List<ChainDates.Link> trusted,
             Predicate<ShownCertificate> rejected) {
         long now = now();
         List<SeenClient> seen = new ArrayList<>();
         for (TrackedClient client : clients.values()) {
             ShownCertificate shown = client.certificate;
             if (wanted.test(shown)) {
-                seen.add(client.seen(now, member, machine(client, host), shown != null && rejected.test(shown)));
+                seen.add(client.seen(
+                        now, member, machine(client, host), trusted, shown != null && rejected.test(shown)));
             }
         }
         return seen;
@@ -167,12 +203,20 @@ public final class ClientInventory {
         return client.address;
     }
 
-    private synchronized TrackedClient add(Identity identity, @Nullable ShownCertificate certificate) {
+    private synchronized TrackedClient add(
+            Identity identity, @Nullable ShownCertificate certificate, List<X509Certificate> chain) {
         if (clients.size() >= CAPACITY) {
             makeRoom();
         }
         return clients.computeIfAbsent(identity, _ -> {
-            var client = new TrackedClient(this, identity.name, identity.address, identity.via);
+            boolean external = certificate != null && certificate.kind() == ShownCertificate.Kind.EXTERNAL;
+            var client = new TrackedClient(
+                    this,
+                    identity.name,
+                    identity.address,
+                    identity.via,
+                    identity.claimedBy,
+                    external ? ChainDates.of(chain) : null);
             client.certificate = certificate;
             return client;
         });
@@ -193,7 +237,7 @@ public final class ClientInventory {
         List<Ranked> order = new ArrayList<>();
         List<Ranked> namesakes = new ArrayList<>();
         for (Ranked each : rest) {
-            boolean first = names.add(new Identity(each.identity.name, "", "", each.identity.issuer, null));
+            boolean first = names.add(new Identity(each.identity.name, "", "", each.identity.issuer, null, 0, ""));
             (first ? order : namesakes).add(each);
         }
         order.addAll(namesakes);

@@ -3,8 +3,10 @@ package io.muster.traffic.inventory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 
 /// The reports as JSON. It is ASCII, so a client's name or key cannot act on a terminal.
@@ -29,9 +31,19 @@ public final class ClientJson {
     ///
     /// @throws IOException when it is malformed
     public static <R extends Record> R read(String json, Class<R> type) throws IOException {
-        R report = JSON.readValue(json, type);
+        JsonNode tree = JSON.readTree(json);
+        // Releases up to 0.4.0 send neither field.
+        for (JsonNode client : tree.path("clients")) {
+            if (client instanceof ObjectNode fields) {
+                fields.putIfAbsent("claimedBy", fields.textNode(""));
+                if (fields.get("certificate") instanceof ObjectNode certificate) {
+                    certificate.putIfAbsent("cas", fields.arrayNode());
+                }
+            }
+        }
+        R report = tree.isObject() ? JSON.treeToValue(tree, type) : null;
         if (report == null) {
-            throw new IOException("the report is null");
+            throw new IOException("the report is not a JSON object");
         }
         return report;
     }

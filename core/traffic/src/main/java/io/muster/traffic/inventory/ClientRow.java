@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /// A client as printable text, for the table of `etcdctl clients` and for the console.
+///
+/// @param notes what needs attention, or qualifies the name
 public record ClientRow(
         String name,
         String address,
@@ -16,17 +18,29 @@ public record ClientRow(
         String watches,
         List<String> prefixes,
         String lastUse,
+        boolean connected,
         String issuer,
+        String serial,
         String expires,
         String members,
         List<String> notes) {
     /// The rows of the first clients of a report.
     public static List<ClientRow> of(ClusterClients report, int max) {
-        Map<String, List<SeenClient>> namesakes = report.byCertificateName();
+        Map<String, List<SeenClient>> namesakes = report.byCertificateName(_ -> true);
         return report.clients().stream()
                 .limit(max)
                 .map(client -> of(client, report, namesakes))
                 .toList();
+    }
+
+    /// Whether it is connected, or else its last use.
+    public String seen() {
+        return connected ? "connected" : lastUse;
+    }
+
+    /// The day of the expiry; empty without a certificate.
+    public String expiryDate() {
+        return expires.replaceFirst("T.*", "");
     }
 
     private static ClientRow of(SeenClient client, ClusterClients report, Map<String, List<SeenClient>> namesakes) {
@@ -36,14 +50,16 @@ public record ClientRow(
             limit = report.limits().get(shown.name());
         }
         List<String> notes = new ArrayList<>();
-        if (client.connected()) {
-            notes.add("connected");
+        if (client.claimed()) {
+            notes.add("claimed by the proxy " + ClientText.printable(client.claimedBy()));
         }
+        boolean nameClaimed = client.claimed() && shown != null && shown.name().equals(client.name());
         if (shown != null) {
             addNotes(client, shown, report, namesakes.getOrDefault(shown.name(), List.of()), notes);
         }
         return new ClientRow(
-                client.name().isEmpty() ? "(anonymous)" : ClientText.printable(client.name()),
+                (client.name().isEmpty() ? "(anonymous)" : ClientText.printable(client.name()))
+                        + (nameClaimed ? " (claimed)" : ""),
                 client.place(),
                 ClientText.rate(client.requestsPerSecond()),
                 ClientText.bytes(client.bytesPerSecond()),
@@ -53,7 +69,9 @@ public record ClientRow(
                         .map(each -> ClientText.printable(each.prefix()) + " " + Math.round(each.share() * 100) + "%")
                         .toList(),
                 ClientText.time(Duration.ofMillis(client.idleMillis())) + " ago",
+                client.connected(),
                 shown == null ? "" : ClientText.printable(shown.issuer()),
+                shown == null ? "" : ClientText.printable(shown.serial()),
                 shown == null ? "" : Instant.ofEpochSecond(shown.expiresAt()).toString(),
                 ClientText.printable(String.join(",", client.members())),
                 notes);
@@ -79,7 +97,7 @@ public record ClientRow(
             if (shown.issuer().equals(report.oldSecret())) {
                 notes.add("old secret");
             }
-            if (shown.isDue(now)) {
+            if (shown.firstDue(now).isPresent()) {
                 notes.add(CertificateFindings.expiry(shown, now));
             }
         }

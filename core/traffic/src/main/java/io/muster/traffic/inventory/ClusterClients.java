@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// The clients of all members: the body of [#PATH].
@@ -87,9 +88,9 @@ public record ClusterClients(
     }
 
     /// The clients with a certificate that the operator has to replace, by the name in it.
-    Map<String, List<SeenClient>> byCertificateName() {
+    Map<String, List<SeenClient>> byCertificateName(Predicate<SeenClient> wanted) {
         return clients.stream()
-                .filter(client -> client.maintained() != null)
+                .filter(client -> client.maintained() != null && wanted.test(client))
                 .collect(Collectors.groupingBy(client -> Optional.ofNullable(client.certificate())
                         .map(ShownCertificate::name)
                         .orElse("")));

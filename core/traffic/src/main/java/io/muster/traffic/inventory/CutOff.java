@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// What it would do to drop a cluster secret, as printable lines.
@@ -27,7 +28,11 @@ public record CutOff(List<String> clients, List<String> unknown, List<String> no
     public static CutOff of(
             String secret, ClusterClients seen, Map<String, IssuedCertificate> issued, Revocations revocations) {
         Instant now = Instant.ofEpochSecond(seen.time());
-        Map<String, List<SeenClient>> byName = seen.byCertificateName();
+        // A claim is no evidence that a client has moved.
+        Map<String, List<SeenClient>> byName = seen.byCertificateName(client -> !client.claimed()
+                || Optional.ofNullable(client.certificate())
+                        .filter(shown -> shown.issuer().equals(secret))
+                        .isPresent());
         Map<String, List<String>> lines = new TreeMap<>();
         byName.forEach((name, namesakes) -> {
             for (SeenClient client : namesakes) {

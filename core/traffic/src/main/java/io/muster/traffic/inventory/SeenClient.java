@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// @param idleMillis the time since its last request
 /// @param absentMillis the time since it was last connected
 /// @param members the names of those that have seen it
+/// @param claimedBy the name of a proxy that only claims its certificate, or else that proxy's address; empty if the
+///     certificate is proven
 public record SeenClient(
         String name,
         String address,
@@ -33,7 +35,8 @@ public record SeenClient(
         double requestsPerSecond,
         double bytesPerSecond,
         List<Prefix> prefixes,
-        List<String> members) {
+        List<String> members,
+        String claimedBy) {
     private static final double BYTES_PER_REQUEST = 16 << 10;
 
     /// The start of keys, with its share of the client's recent requests for keys, from 0 to 1.
@@ -52,7 +55,7 @@ public record SeenClient(
     List<String> identity() {
         return certificate == null
                 ? List.of(name, address, via, machine)
-                : List.of(name, address, via, machine, certificate.issuer(), certificate.serial());
+                : List.of(name, address, via, machine, certificate.issuer(), certificate.serial(), claimedBy);
     }
 
     /// Its certificate, if the operator has to replace that in time.
@@ -64,6 +67,7 @@ public record SeenClient(
     }
 
     /// Whether it has disconnected, and one of these has since used a certificate of the same name on its machine.
+    /// A claim never replaces a proven certificate.
     boolean hasMoved(List<SeenClient> others, Predicate<ShownCertificate> suitable) {
         ShownCertificate own = certificate;
         return own != null
@@ -73,9 +77,14 @@ public record SeenClient(
                     return next != null
                             && next.name().equals(own.name())
                             && other.machine.equals(machine)
+                            && (!other.claimed() || claimed())
                             && other.idleMillis <= idleMillis
                             && suitable.test(next);
                 });
+    }
+
+    boolean claimed() {
+        return !claimedBy.isEmpty();
     }
 
     String place() {
@@ -116,6 +125,7 @@ public record SeenClient(
                 Stream.concat(members.stream(), other.members.stream())
                         .distinct()
                         .sorted()
-                        .toList());
+                        .toList(),
+                claimedBy);
     }
 }

@@ -3,13 +3,18 @@ package io.muster.traffic.inventory;
 import io.muster.common.secret.CertifiedClient;
 import io.muster.common.secret.DerivedCa;
 import io.muster.common.secret.LocalTls;
+import io.muster.common.tls.CertificateExpiry;
+import io.muster.common.tls.CertificateExpiry.Position;
 import io.muster.common.tls.DerivedCaName;
 import io.muster.common.tls.SelfIssued;
 import io.muster.traffic.Sender;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The certificate with which a client has connected.
 ///
@@ -17,9 +22,16 @@ import java.util.Optional;
 /// @param serial in hexadecimal; empty for an automatic certificate
 /// @param issuedAt in seconds since 1970, as is `expiresAt`
 /// @param generation how often its name had been revoked when it was issued
+/// @param cas those on which it depends, its issuer first
 public record ShownCertificate(
-        String name, Kind kind, String issuer, String serial, long issuedAt, long expiresAt, long generation) {
-    private static final Duration WARNING_MAX = Duration.ofDays(30);
+        String name,
+        Kind kind,
+        String issuer,
+        String serial,
+        long issuedAt,
+        long expiresAt,
+        long generation,
+        List<CertificateExpiry> cas) {
     private static final Duration SELF_ISSUED_SPAN = SelfIssued.LIFETIME.plus(SelfIssued.BACKDATING);
     private static final Duration SELF_ISSUED_SPAN_0_3 = SelfIssued.LIFETIME.plus(DerivedCa.BACKDATING);
 
@@ -50,7 +62,12 @@ public record ShownCertificate(
                 certificate.getNotAfter().toInstant().getEpochSecond(),
                 CertifiedClient.of(certificate).orElse(null) instanceof CertifiedClient.User user
                         ? user.generation()
-                        : 0);
+                        : 0,
+                List.of());
+    }
+
+    ShownCertificate with(List<CertificateExpiry> issuers) {
+        return new ShownCertificate(name, kind, issuer, serial, issuedAt, expiresAt, generation, issuers);
     }
 
     // The certificate for local programs differs from one of `cert issue root` only in its dates.
@@ -79,9 +96,23 @@ public record ShownCertificate(
         return Duration.between(now, Instant.ofEpochSecond(expiresAt));
     }
 
-    /// Whether it is in the last quarter of its lifetime and in its last 30 days, or has expired.
-    public boolean isDue(Instant now) {
-        Duration left = remaining(now);
-        return left.compareTo(lifetime().dividedBy(4)) <= 0 && left.compareTo(WARNING_MAX) <= 0;
+    /// When the first certificate of its chain expires, in seconds since 1970.
+    long usableUntil() {
+        return chain().mapToLong(CertificateExpiry::expiresAt).min().orElse(expiresAt);
+    }
+
+    /// The first to expire among those certificates of its chain that are due.
+    Optional<CertificateExpiry> firstDue(Instant now) {
+        return chain().filter(each -> each.isDue(now)).min(Comparator.comparingLong(CertificateExpiry::expiresAt));
+    }
+
+    /// Whether it, or a CA that the client sends with it, is due. A trusted CA is a condition of the member's file.
+    boolean isDue(Instant now) {
+        return chain().anyMatch(each -> each.position() != Position.TRUSTED && each.isDue(now));
+    }
+
+    private Stream<CertificateExpiry> chain() {
+        return Stream.concat(
+                Stream.of(new CertificateExpiry(name, Position.LEAF, expiresAt, expiresAt - issuedAt)), cas.stream());
     }
 }

@@ -1,5 +1,7 @@
 package io.muster.traffic.inventory;
 
+import io.muster.common.tls.CertificateExpiry;
+import io.muster.common.tls.ChainDates;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -21,6 +23,8 @@ public final class TrackedClient {
     volatile @Nullable ShownCertificate certificate;
 
     private final ClientInventory inventory;
+    private final String claimedBy;
+    private final @Nullable ChainDates chain;
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong usedAt;
@@ -33,10 +37,21 @@ public final class TrackedClient {
     private int holds;
     private int watches;
     private long leftAt;
+    private @Nullable List<ChainDates.Link> trustedBefore;
+    private List<CertificateExpiry> cas = List.of();
 
     private record Mark(long nanos, long requests, long bytes) {}
 
-    TrackedClient(ClientInventory inventory, String name, String address, String via) {
+    // The chain is null unless the certificate is from a CA of the operator's own.
+    TrackedClient(
+            ClientInventory inventory,
+            String name,
+            String address,
+            String via,
+            String claimedBy,
+            @Nullable ChainDates chain) {
+        this.claimedBy = claimedBy;
+        this.chain = chain;
         this.inventory = inventory;
         this.name = name;
         this.address = address;
@@ -117,14 +132,20 @@ public final class TrackedClient {
         return holds > 0 ? 0 : Math.max(1, Math.min(now - leftAt, now - usedAt.get()));
     }
 
-    synchronized SeenClient seen(long now, String member, String machine, boolean rejected) {
+    synchronized SeenClient seen(
+            long now, String member, String machine, List<ChainDates.Link> trusted, boolean rejected) {
+        if (chain != null && !trusted.equals(trustedBefore)) {
+            trustedBefore = trusted;
+            cas = chain.expiries(trusted).stream().skip(1).toList();
+        }
+        ShownCertificate shown = certificate;
         double seconds = Math.max(1, (now - marks[0].nanos) / SECOND);
         return new SeenClient(
                 name,
                 address,
                 via,
                 machine,
-                certificate,
+                shown == null ? null : shown.with(cas),
                 rejected,
                 holds > 0,
                 watches,
@@ -134,7 +155,8 @@ public final class TrackedClient {
                 Math.round(10 * (requests.get() - marks[0].requests) / seconds) / 10.0,
                 Math.rint((bytes.get() - marks[0].bytes) / seconds),
                 prefixes.busiest(),
-                List.of(member));
+                List.of(member),
+                claimedBy);
     }
 
     private synchronized void sample(String key, int weight) {

@@ -9,6 +9,7 @@ public final class TrackedConnection {
 
     // Changed under this.
     private volatile @Nullable Use last;
+    private @Nullable TrackedClient claimant;
     private boolean closed;
 
     private record Use(Sender sender, TrackedClient client, boolean holds) {}
@@ -38,6 +39,10 @@ public final class TrackedConnection {
 
     public synchronized void close() {
         closed = true;
+        if (claimant != null) {
+            claimant.release();
+            claimant = null;
+        }
         replace(null);
     }
 
@@ -48,6 +53,11 @@ public final class TrackedConnection {
                 client.hold();
             }
             replace(new Use(sender, client, own));
+            // The proxy's own certificate is in use too, although all requests count for its clients.
+            if (sender.claim() != null && claimant == null) {
+                claimant = inventory.claimant(sender);
+                claimant.hold();
+            }
         }
         return client;
     }

@@ -44,7 +44,7 @@ final class Inventories {
     }
 
     static List<SeenClient> list(ClientInventory inventory, String member) {
-        return inventory.list(_ -> true, member, "10.9.9.9", _ -> false);
+        return inventory.list(_ -> true, member, "10.9.9.9", List.of(), _ -> false);
     }
 
     Sender issue(SecretRing ring, String name, Duration lifetime, String address) {

@@ -28,7 +28,6 @@ import io.muster.member.token.TokenService;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -183,7 +182,6 @@ final class MachineProcess {
                 0,
                 0,
                 List.of(),
-                Map.of(),
                 List.of(),
                 false,
                 List.of(),

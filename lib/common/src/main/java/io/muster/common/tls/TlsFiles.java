@@ -9,9 +9,7 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -105,10 +103,10 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
         return warnings;
     }
 
-    /// When the certificate's chain, or the CA that issued it, expires.
+    /// The dates in the files.
     ///
-    /// @param ca null unless the issuer is among the CAs
-    public record Validity(Instant certificate, @Nullable Instant ca) {}
+    /// @param trusted the CAs in the files of authorities; not those of the machine
+    public record Validity(ChainDates chain, List<ChainDates.Link> trusted) {}
 
     /// Reads the files; empty without a certificate.
     @Override
@@ -116,17 +114,11 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
         if (certificate == null) {
             return Optional.empty();
         }
-        List<X509Certificate> chain = Pem.certificates(certificate);
-        List<Instant> issuers = new ArrayList<>();
+        List<X509Certificate> trusted = new ArrayList<>();
         for (Path file : authorities) {
-            Pem.certificates(file).stream()
-                    .filter(ca ->
-                            ca.getSubjectX500Principal().equals(chain.getLast().getIssuerX500Principal()))
-                    .forEach(ca -> issuers.add(ca.getNotAfter().toInstant()));
+            trusted.addAll(Pem.certificates(file));
         }
-        Instant end = Collections.min(
-                chain.stream().map(each -> each.getNotAfter().toInstant()).toList());
-        return Optional.of(new Validity(end, issuers.isEmpty() ? null : Collections.max(issuers)));
+        return Optional.of(new Validity(ChainDates.of(Pem.certificates(certificate)), ChainDates.links(trusted)));
     }
 
     /// Why a side with the same CAs and this check would reject the certificate; empty if it would not.

@@ -44,7 +44,7 @@ public class EntryHandler extends Handler.Wrapper {
             LOG.debug(
                     "[{}] {} remote:{}",
                     request.getMethod(),
-                    RequestTarget.of(request),
+                    RequestTarget.of(request).forLog(),
                     Request.getRemoteAddr(request) + ":" + Request.getRemotePort(request));
         }
         if (usage.refuses(request, response, callback)) {

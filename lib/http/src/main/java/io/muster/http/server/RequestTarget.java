@@ -1,6 +1,9 @@
 package io.muster.http.server;
 
+import java.util.Arrays;
 import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param query without its question mark; null when there is none
 public record RequestTarget(String path, @Nullable String query) {
+    private static final Pattern OPTION = Pattern.compile(
+            "(dir|quorum|recursive|refresh|sorted|stream|wait|prevExist)=(true|false)|(ttl|prevIndex|waitIndex)=\\d{0,20}");
+
     /// The target of a request, even if Jetty could not parse it.
     public static RequestTarget of(Request request) {
         return request.getConnectionMetaData().getConnection() instanceof VerbatimConnection connection
@@ -20,6 +26,16 @@ public record RequestTarget(String path, @Nullable String query) {
     /// The host of a request as its client wrote it, unchecked; empty when there is none.
     public static String host(Request request) {
         return VerbatimConnection.host(request);
+    }
+
+    /// The target with only those parameters that cannot be a value, a password or a token.
+    String forLog() {
+        return query == null
+                ? path
+                : Arrays.stream(query.split("&", -1))
+                        .map(parameter -> OPTION.matcher(parameter).matches() ? parameter : "...")
+                        .distinct()
+                        .collect(Collectors.joining("&", path + "?", ""));
     }
 
     /// The target as in the request line.

@@ -3,6 +3,7 @@ package io.muster.http.tls;
 import io.muster.common.os.Reason;
 import io.muster.common.secret.SecretTls;
 import io.muster.common.tls.ChainCheck;
+import io.muster.common.tls.ChainDates;
 import io.muster.common.tls.SelfIssued;
 import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.TlsRefusal;
@@ -270,6 +271,11 @@ public final class ServerTls {
 
     public boolean requiresCertificate() {
         return demands().required();
+    }
+
+    /// The CAs in the files, as last loaded.
+    public synchronized List<ChainDates.Link> trustedCas() {
+        return validity.map(TlsFiles.Validity::trusted).orElse(List.of());
     }
 
     /// The validity of the files that the next connection uses.
