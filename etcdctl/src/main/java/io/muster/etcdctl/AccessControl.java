@@ -14,7 +14,8 @@ import java.util.List;
 /// The `user`, `role` and `auth` commands, over `/v2/auth`.
 ///
 /// @param inBoth whether to ask for new users and roles, and for authentication, in v3 too
-record AccessControl(AdminClient api, Terminal terminal, boolean inBoth) {
+/// @param disablesBoth whether to ask for the end of v3's authentication along with v2's
+record AccessControl(AdminClient api, Terminal terminal, boolean inBoth, boolean disablesBoth) {
     private static final String USERS = "/v2/auth/users";
     private static final String ROLES = "/v2/auth/roles";
 
@@ -43,7 +44,7 @@ record AccessControl(AdminClient api, Terminal terminal, boolean inBoth) {
     }
 
     void removeUser(String name) throws CommandFailure {
-        api.ask(HttpRequest.delete(user(name)));
+        change(HttpRequest.delete(user(name)));
         terminal.printLine("User " + name + " removed");
     }
 
@@ -88,7 +89,7 @@ record AccessControl(AdminClient api, Terminal terminal, boolean inBoth) {
     }
 
     void removeRole(String name) throws CommandFailure {
-        api.ask(HttpRequest.delete(role(name)));
+        change(HttpRequest.delete(role(name)));
         terminal.printLine("Role " + name + " removed");
     }
 
@@ -101,7 +102,17 @@ record AccessControl(AdminClient api, Terminal terminal, boolean inBoth) {
     }
 
     void setEnabled(boolean enabled) throws CommandFailure {
-        api.ask(enabled ? shared(HttpRequest.put("/v2/auth/enable")) : HttpRequest.delete("/v2/auth/enable"));
+        change(
+                enabled
+                        ? shared(HttpRequest.put("/v2/auth/enable"))
+                        : HttpRequest.delete("/v2/auth/enable" + (disablesBoth ? "?" + ApiUse.IN_BOTH : "")));
+    }
+
+    private void change(HttpRequest request) throws CommandFailure {
+        String notice = api.ask(request).header(ApiUse.NOTICE_HEADER);
+        if (!notice.isEmpty()) {
+            terminal.printError(notice);
+        }
     }
 
     private HttpRequest shared(HttpRequest request) {

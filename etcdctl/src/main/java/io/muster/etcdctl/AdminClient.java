@@ -22,8 +22,8 @@ record AdminClient(Cluster cluster) {
     }
 
     /// Sends a request, and checks that it succeeds.
-    void ask(HttpRequest request) throws CommandFailure {
-        accepted(request);
+    HttpResponse ask(HttpRequest request) throws CommandFailure {
+        return accepted(request);
     }
 
     /// Sends a request, and parses the answer.

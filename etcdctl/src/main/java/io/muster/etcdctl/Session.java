@@ -22,6 +22,7 @@ final class Session {
     private final boolean bare;
     // Empty if the line is for v2 whatever the cluster has.
     private Optional<ApiUse> use = Optional.empty();
+    private boolean sharesUsers;
 
     /// @param ownsProcess false when the command runs inside another program
     /// @param v3 null if the user has chosen v2, or v3 lacks the command
@@ -52,6 +53,8 @@ final class Session {
         }
         debug("start to sync cluster using endpoints(", ",", ")");
         HttpResponse members = askMembers(subcommand);
+        // Also with an option of v2: a script that has enabled both APIs' authentication needs -u to undo that.
+        sharesUsers = v3 != null && members.header(ApiUse.HEADER).contains(ApiUse.Fact.SHARED_USER.name());
         if (v3 == null || v3.hasV2Option()) {
             sync(members, subcommand);
             return new Target.V2(this, subcommand);
@@ -176,7 +179,8 @@ final class Session {
         return new AccessControl(
                 new AdminClient(onlyV2 ? cluster : cluster.waitingAtLeast(ApiProbe.V3_TIMEOUT)),
                 terminal,
-                use.isPresent() && use.get().has(ApiUse.Fact.UNDECIDED));
+                use.isPresent() && use.get().has(ApiUse.Fact.UNDECIDED),
+                sharesUsers);
     }
 
     ExitCode doctor(boolean strict) throws CommandFailure, InterruptedException {

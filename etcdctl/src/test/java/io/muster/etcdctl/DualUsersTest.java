@@ -1,6 +1,7 @@
 package io.muster.etcdctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,18 +10,27 @@ import io.muster.keyspace.server.KeyspaceServer;
 import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.config.Etcd2Signs;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.member.users.UserCopies;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The steps of etcd 2's and etcd 3's guides to authentication, without `ETCDCTL_API`, on a dual cluster.
 @Tag("integration")
@@ -98,9 +108,89 @@ class DualUsersTest {
         assertNotEquals(0, v3("get a").exitCode());
         assertEquals(0, v3("--user root:new get a").exitCode());
 
-        ok(V2 + "-u root:new auth disable", "user add app:secret", V2 + "user remove root");
-        assertEquals("app\n", run("user list", "").out());
+        CommandLine disabled = run(V2 + "-u root:new auth disable", "");
+        assertTrue(disabled.err().contains("now disabled in v3 too"), disabled.err());
+        ok("user add app:secret", V2 + "user remove root", V2 + "user remove app");
+        assertEquals("", run(V2 + "user list", "").out());
         assertEquals("", v3("user list").out());
+    }
+
+    @Test
+    void v2ChangesLeaveV3Closed() throws Exception {
+        ok("user add root:pw", "auth enable", "-u root:pw user add joe:secret", "-u root:pw role add app");
+        ok("-u root:pw role grant app --path /app/* --write", V2 + "set /guest 1");
+        assertEquals(0, v3("--user root:pw put a 1").exitCode());
+        ok(V2 + "-u root:pw auth disable");
+        assertTrue(v3("--user root:pw auth status").out().startsWith("Authentication Status: true"));
+        assertEquals("root\n", v3("--user root:pw user list").out());
+    }
+
+    @Test
+    void v3ChangeKeepsAGuestRoleWithoutPermissions() throws Exception {
+        ok("role add guest", "user add root:pw", "auth enable", "--user root:pw user add app:secret");
+        ok("--user root:pw auth disable");
+        assertNotEquals(0, run(V2 + "set /anonymous 1", "").exitCode());
+    }
+
+    // Most commands end the state in which all users are copies, so each kind comes first once.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 5, 6, 9})
+    void noCommandRemovesAnythingFromTheOtherApiSilently(int first) throws Exception {
+        ok("user add root:pw", "user add app:secret", "role add app", "auth enable");
+        List<String> lines = new ArrayList<>(commands());
+        Collections.rotate(lines, -first);
+        for (String line : lines) {
+            boolean ofV3 = line.startsWith("--user");
+            Set<String> before = protections(!ofV3);
+            CommandLine result = ofV3 ? v3(line) : run(line, "");
+            before.removeAll(protections(!ofV3));
+            assertEquals(!before.isEmpty(), result.err().contains("both APIs"), line + " " + before + result.err());
+            assertTrue(ofV3 || line.endsWith("auth disable") || !before.contains("auth"), line);
+        }
+    }
+
+    private static List<String> commands() {
+        return List.of(
+                V2 + "-u root:pw user add joe:secret",
+                V2 + "-u root:pw role grant app --path /app/* --write",
+                V2 + "-u root:pw user remove app",
+                V2 + "-u root:pw role remove app",
+                V2 + "-u root:pw role remove guest",
+                V2 + "-u root:pw auth disable",
+                "--user root:pw user add ann:secret",
+                "--user root:pw user delete app",
+                "--user root:pw role delete app",
+                "--user root:pw auth disable");
+    }
+
+    private Set<String> protections(boolean ofV3) {
+        UserCopies now = UserCopies.of(((KeyspaceServer) server).view());
+        Set<String> found = new TreeSet<>();
+        (ofV3 ? now.v3().userNames() : now.v2().users().keySet()).forEach(name -> found.add("user " + name));
+        (ofV3 ? now.v3().roleNames() : now.v2().roles().keySet()).forEach(name -> found.add("role " + name));
+        if (ofV3 ? now.v3().enabled() : now.v2().enabled()) {
+            found.add("auth");
+        }
+        return found;
+    }
+
+    @Test
+    void theCommandOfDoctorClosesAnOpenV2() throws Exception {
+        ok(V2 + "set /used 1");
+        assertFalse(run("doctor", "").out().contains("v2 keys"));
+        for (String line : List.of("user add root:pw", "auth enable")) {
+            assertEquals(0, v3(line).exitCode());
+        }
+        String warning = run("doctor", "").out();
+        assertTrue(warning.contains("v3 has authentication, but every client can write v2 keys"), warning);
+        Matcher steps = Pattern.compile("ETCDCTL_API=2 etcdctl ([-a-z ]+[a-z])").matcher(warning);
+        while (steps.find()) {
+            assertTrue(run("doctor", "").out().contains(steps.group()));
+            CommandLine step = run(V2 + steps.group(1), "pw\npw\n");
+            assertEquals(0, step.exitCode(), step.err());
+        }
+        assertNotEquals(0, run(V2 + "set /anonymous 1", "").exitCode());
+        assertFalse(run("-u root:pw doctor", "").out().contains("v2 keys"));
     }
 
     @Test

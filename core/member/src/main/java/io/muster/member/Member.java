@@ -174,6 +174,11 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
+    public Keyspace boundedKeyspace(Supplier<CompletableFuture<Boolean>> exempt) {
+        return parts.allowance.keyspace(exempt);
+    }
+
+    @Override
     public RaftStatus status() {
         return parts.engine.status();
     }

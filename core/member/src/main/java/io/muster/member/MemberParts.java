@@ -24,7 +24,9 @@ import io.muster.member.health.DiskSpaceWatch;
 import io.muster.member.health.Heap;
 import io.muster.member.health.MemoryQuorum;
 import io.muster.member.health.MemoryWatch;
+import io.muster.member.health.SmallestHeap;
 import io.muster.member.health.StalledLeader;
+import io.muster.member.health.V2Allowance;
 import io.muster.member.history.HistoryGate;
 import io.muster.member.history.HistoryWatch;
 import io.muster.member.history.OwnHistory;
@@ -53,6 +55,8 @@ import io.muster.member.replica.ReplicatedKeyspace;
 import io.muster.storage.SnapshotMeta;
 import io.muster.storage.Storage;
 import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +85,7 @@ final class MemberParts {
     private final DiskSpaceWatch space;
     private final MemoryWatch heap;
     private final MemoryQuorum memory;
+    final V2Allowance allowance;
     private final StalledLeader stalledLeader;
     final DataChecks checks;
     private final MemberPublisher publisher;
@@ -146,6 +151,10 @@ final class MemberParts {
                 this::afterLookAtHeap);
         this.memory = new MemoryQuorum(
                 new MemoryQuorum.Setup(self, store, keyspace::isEmptied, engine, links, election, scheduler), heap);
+        this.allowance = new V2Allowance(
+                clients,
+                store,
+                new SmallestHeap(heap.mostBytes(), this::otherMembers, links::figuresOf, scheduler::nanoTime));
         this.stalledLeader = new StalledLeader(
                 new StalledLeader.Setup(self, engine, memory, links::figuresOf, scheduler::nanoTime, election));
         keyspace.servedBy(engine, space, memory);
@@ -394,7 +403,8 @@ final class MemberParts {
                 source == null ? null : source.get(),
                 members.standing(
                         disk.refusal() != null || disk.full(),
-                        checks.divergence().inDoubt()));
+                        checks.divergence().inDoubt()),
+                heap.mostBytes());
     }
 
     boolean awaitsRepair(long member) {
@@ -442,6 +452,12 @@ final class MemberParts {
     private Group establishedGroup() {
         Group group = engine.group();
         return new Group(group.members(), members.establishedVoters(), group.sinceIndex(), group.changing());
+    }
+
+    private Set<Long> otherMembers() {
+        Set<Long> others = new TreeSet<>(engine.group().members());
+        others.remove(membership.self().id());
+        return others;
     }
 
     private void afterLookAtHeap() {

@@ -11,11 +11,18 @@ import io.muster.storage.SnapshotContent;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// A running member's v2 and v3 stores.
 public interface MemberStores extends MemberStatus {
     /// The keyspace as this member serves it: writes and linearizable reads go through the group.
     Keyspace keyspace();
+
+    /// The same for a client that v3 would refuse: it takes no more data once v2 holds half the memory at which v3
+    /// writes stop.
+    ///
+    /// @param exempt asked only at that limit whether v3 admits the client after all; must not block
+    Keyspace boundedKeyspace(Supplier<CompletableFuture<Boolean>> exempt);
 
     /// The v3 store. The first call loads its classes, so a member that only serves v2 must not make it.
     V3Log v3();

@@ -63,6 +63,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 
 /// Real members in this process, on real sockets and real disks, that can be stopped, restarted and isolated.
 public final class TestCluster implements AutoCloseable {
@@ -133,9 +134,13 @@ public final class TestCluster implements AutoCloseable {
         return startStable(root, size, 10_000);
     }
 
-    static TestCluster startWithHeaps(Path root, int size, long heapBytes) {
+    public static TestCluster startWithHeaps(Path root, int size, long heapBytes) {
+        return startWithHeaps(root, size, _ -> heapBytes);
+    }
+
+    static TestCluster startWithHeaps(Path root, int size, LongUnaryOperator heapBytes) {
         TestCluster cluster = new TestCluster(root, size, 10_000, STABLE_ELECTION_TIMEOUT, _ -> new FileDisk());
-        cluster.ids().forEach(id -> cluster.heaps.put(id, new StatedHeap(heapBytes)));
+        cluster.ids().forEach(id -> cluster.heaps.put(id, new StatedHeap(heapBytes.applyAsLong(id))));
         return started(cluster);
     }
 

@@ -6,6 +6,7 @@ import io.muster.client.Credentials;
 import io.muster.client.Endpoint;
 import io.muster.client.ExitCode;
 import io.muster.common.tls.UnusableTls;
+import io.muster.grpc.V2Report;
 import io.muster.grpc.client.EtcdAccess;
 import io.muster.grpc.client.EtcdClient;
 import io.muster.grpc.v3.StatusRequest;
@@ -57,7 +58,9 @@ public final class V3Client implements AutoCloseable {
 
     public <A extends Message> A call(Message request, Class<A> type, Duration timeout)
             throws CallFailure, InterruptedException {
-        return retries(request, timeout, true).call(type);
+        A response = retries(request, timeout, true).call(type);
+        V2Report.notices(response).forEach(options::warn);
+        return response;
     }
 
     /// Like [#call], but fails at once if the members speak no gRPC, for a caller that can use HTTP instead.

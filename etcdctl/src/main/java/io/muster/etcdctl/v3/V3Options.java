@@ -273,6 +273,10 @@ public final class V3Options {
         }
     }
 
+    void warn(String text) {
+        host.printError(text);
+    }
+
     /// See [Host#responder].
     String responder() {
         return host.responder();

@@ -17,6 +17,16 @@ record OpenPorts(ServerConfig config, ServerTlsSetup tls) {
         return admitsAnyone(config.addresses().listenClients(), tls.clients());
     }
 
+    /// Whether a member's client port lets other machines use only v2 without a certificate.
+    boolean hasCaAlone() {
+        ServerTls port = tls.clients();
+        List<ServerUrl> urls = config.addresses().listenClients();
+        return port != null
+                && port.demands().optional()
+                && TlsPolicy.isSecure(urls)
+                && urls.stream().allMatch(url -> url.secure() || isLocal(url));
+    }
+
     /// The warnings that passwords do not end.
     List<Problem> ofMember() {
         return warnings(Exposure.PEER, admitsAnyone(config.addresses().listenPeers(), tls.peers()));

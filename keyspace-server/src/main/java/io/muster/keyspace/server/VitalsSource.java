@@ -3,6 +3,8 @@ package io.muster.keyspace.server;
 import io.muster.api.v2.V2Switch;
 import io.muster.api.v3.call.V3Policy;
 import io.muster.host.process.OffsetClock;
+import io.muster.keyspace.Key;
+import io.muster.keyspace.LockKeys;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.wire.Diagnosis.Problem;
@@ -11,12 +13,14 @@ import io.muster.member.Member;
 import io.muster.member.MemberStores;
 import io.muster.member.doctor.ServerFacts;
 import io.muster.member.peer.Vitals;
+import io.muster.member.users.V2Use;
 import io.muster.mvcc.MvccState;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -25,8 +29,6 @@ import java.util.stream.Stream;
 /// @param machine see [MachineMarks]
 record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Policy policy, List<String> machine)
         implements Supplier<Vitals> {
-    private static final String FLEET_UNIT = "/_coreos.com/fleet/job/any.service/object";
-
     private record V3Facts(long bytes, List<String> alarms, boolean auth) {}
 
     /// Not loaded without v3 data.
@@ -64,11 +66,31 @@ record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Po
 
     /// The conditions of the ports and the secret. That about v2 stands for both APIs.
     List<Problem> exposures() {
-        return Stream.concat(
-                        openApis(v3Facts()).stream().limit(1).map(api -> (api.equals("v2") ? Exposure.V2 : Exposure.V3)
-                                .warning()),
-                        new OpenPorts(config, tls).ofMember().stream())
+        V3Facts v3 = v3Facts();
+        Optional<Problem> api = openBesideV3(v3)
+                .or(() -> openApis(v3).stream().findFirst().map(open -> (open.equals("v2") ? Exposure.V2 : Exposure.V3)
+                        .warning()));
+        return Stream.concat(api.stream(), new OpenPorts(config, tls).ofMember().stream())
                 .toList();
+    }
+
+    // Also on loopback addresses, because the operator has shown that not every client is trusted.
+    private Optional<Problem> openBesideV3(V3Facts v3) {
+        if (member.isPartial() || !policy.servesV2().getAsBoolean() || !(v3.auth() || servesV3())) {
+            return Optional.empty();
+        }
+        return new OpenV2(
+                        member.access(),
+                        v3.auth(),
+                        new OpenPorts(config, tls).hasCaAlone(),
+                        V2Use.hasKeys(member.survey().without(LockKeys.DIRECTORIES)),
+                        config.clients().fleetLock(),
+                        member.reserved().stream().anyMatch(Key.of(OpenV2.FLEET_UNIT)::isAtOrBelow))
+                .warning();
+    }
+
+    private boolean servesV3() {
+        return config.v3().enabled() && policy.refusal().get().isEmpty();
     }
 
     private V3Facts v3Facts() {
@@ -76,17 +98,19 @@ record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Po
     }
 
     private List<String> openApis(V3Facts v3) {
-        if (member.isPartial() || !new OpenPorts(config, tls).includeClientPort()) {
+        if (member.isPartial()
+                || !new OpenPorts(config, tls).includeClientPort()
+                || openBesideV3(v3).isPresent()) {
             return List.of();
         }
         Access v2 = member.access();
         List<String> open = new ArrayList<>();
         if (policy.servesV2().getAsBoolean()
-                && (!v2.enabled() || v2.allowsGuest("/", true) || v2.allowsGuest(FLEET_UNIT, true))) {
+                && (!v2.enabled() || v2.allowsGuest("/", true) || v2.allowsGuest(OpenV2.FLEET_UNIT, true))) {
             open.add("v2");
         }
         // v2 authentication also protects the v3 API.
-        if (config.v3().enabled() && policy.refusal().get().isEmpty() && !v3.auth() && !v2.enabled()) {
+        if (servesV3() && !v3.auth() && !v2.enabled()) {
             open.add("v3");
         }
         return open;

@@ -13,6 +13,7 @@ import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.keyspace.server.config.Etcd2Signs;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.wire.Diagnosis;
 import io.muster.offline.Backup;
 import io.muster.offline.NewCluster;
 import io.muster.storage.ModeFile;
@@ -175,6 +176,9 @@ class DualModeTest {
                 requireOnlyV2Keys(stranger, place);
                 assertTrue(known.get(place.clientUrl() + "/debug/vars").body().contains("cmdline"));
             }
+            assertTrue(known.get(member.clientUrl() + Diagnosis.PATH)
+                    .body()
+                    .contains("restart every member and proxy with --client-cert-auth"));
             // The audit log and the request limits use the same names.
             String clients = known.get(member.clientUrl() + "/muster/clients").body();
             assertTrue(clients.contains("CN=ca"), clients);

@@ -21,6 +21,18 @@ public record V2Report(List<String> open, List<String> unchecked) {
     private static final int PRESENT = 1000;
     private static final int OPEN = 1001;
     private static final int UNCHECKED = 1002;
+    private static final int NOTICE = 1003;
+
+    /// What a change of v3's users, roles or switch has removed or disabled in v2.
+    public static List<String> notices(Message response) {
+        return names(response.getUnknownFields().getField(NOTICE));
+    }
+
+    public static Message withNotices(Message response, List<String> notices) {
+        UnknownFieldSet fields =
+                UnknownFieldSet.newBuilder().addField(NOTICE, field(notices)).build();
+        return response.toBuilder().mergeUnknownFields(fields).build();
+    }
 
     /// Empty for a response of etcd or of a release before 0.3.0.
     public static Optional<V2Report> read(Message response) {
@@ -36,7 +48,7 @@ public record V2Report(List<String> open, List<String> unchecked) {
                 .addField(OPEN, field(open))
                 .addField(UNCHECKED, field(unchecked))
                 .build();
-        return response.toBuilder().setUnknownFields(fields).build();
+        return response.toBuilder().mergeUnknownFields(fields).build();
     }
 
     private static List<String> names(Field field) {

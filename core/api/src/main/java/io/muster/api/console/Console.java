@@ -62,7 +62,7 @@ public final class Console implements AutoCloseable {
         this.doorkeeper = doorkeeper;
         this.overview = new Overview(member);
         this.keys = new KeyPages(member, assets, v3);
-        this.writes = new FormWrites(member.keyspace(), usage.pendingWrites);
+        this.writes = new FormWrites(usage.pendingWrites);
         this.pages = new PageSender(usage.responseBytes);
         this.live = new LivePages(pages);
         PageTemplates templates = new PageTemplates(Console.class);
@@ -142,7 +142,8 @@ public final class Console implements AutoCloseable {
         Key key = key(path);
         Visitor visitor = doorkeeper.visitor(request);
         PageSender.later(request, response, callback, () -> {
-            switch (writes.carryOut(key, form, visitor, RequestTrail.of(request))) {
+            switch (writes.carryOut(
+                    key, form, visitor, written -> doorkeeper.keyspace(request, written), RequestTrail.of(request))) {
                 // Reloading the page must not write again.
                 case FormAnswer.Done done -> moveOn(done.next(), response, callback);
                 case FormAnswer.Refused refused ->

@@ -1,5 +1,7 @@
 package io.muster.api.console;
 
+import io.muster.keyspace.Key;
+import io.muster.keyspace.Keyspace;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -19,6 +21,9 @@ public interface Doorkeeper {
 
     /// Finds out who sent a request.
     Visitor visitor(Request request);
+
+    /// The keyspace to which the sender's write of a key goes.
+    Keyspace keyspace(Request request, Key key);
 
     /// Begins a session, whose cookie is in the response, if the password is right.
     ///

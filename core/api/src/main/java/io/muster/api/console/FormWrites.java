@@ -13,19 +13,21 @@ import io.muster.keyspace.reserved.ReservedAccess;
 import io.muster.traffic.audit.KeyUse;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Writes what a form asks for. Every change names the state that its visitor has seen, so that nobody replaces what
 /// somebody else has written since.
 ///
 /// @param pending the limit of writes that wait
-record FormWrites(Keyspace keyspace, Limit pending) {
+record FormWrites(Limit pending) {
     private static final int SECONDS_DIGITS_MAX = 10;
 
     /// Waits for the members.
     ///
     /// @param page the key on whose page the form is
-    FormAnswer carryOut(Key page, PageFields form, Visitor visitor, RequestTrail trail) {
+    FormAnswer carryOut(
+            Key page, PageFields form, Visitor visitor, Function<Key, Keyspace> keyspace, RequestTrail trail) {
         Key key = page;
         String action = form.get("action");
         if (action.equals("create")) {
@@ -62,7 +64,7 @@ record FormWrites(Keyspace keyspace, Limit pending) {
             return refused(503, "This member has too many pending writes. Try again.");
         }
         try {
-            return switch (trail.submit(keyspace, command).join()) {
+            return switch (trail.submit(keyspace.apply(key), command).join()) {
                 case Event _ -> new FormAnswer.Done(KeyLink.address(isRemoval(command) ? key.parent() : key));
                 case Failure failure -> refused(failure, key, isRemoval(command));
             };

@@ -95,7 +95,8 @@ public final class KeysHandler implements AutoCloseable {
         serve(writes, key, asked -> asked, exchange);
     }
 
-    private void serve(Keyspace writes, Key key, Gate gate, Exchange exchange) {
+    /// The same with a gate.
+    public void serve(Keyspace writes, Key key, Gate gate, Exchange exchange) {
         Request request = exchange.request();
         if (METHODS.contains(request.getMethod())) {
             answer(

@@ -34,12 +34,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The API of users, roles and the switch of access control: `/v2/auth`. The form of a request is checked
 /// here. The log decides whether the change is allowed. Source: `auth_api.md` of etcd 2.3; the order of the
 /// checks follows its recorded responses.
 final class AuthApi {
     static final String PREFIX = "/v2/auth";
+    private static final Logger LOG = LoggerFactory.getLogger(AuthApi.class);
     private static final String METHODS = "GET,PUT,DELETE";
 
     private final MemberView member;
@@ -196,9 +199,14 @@ final class AuthApi {
                     && Uncertified.refusal(exchange.request()).isEmpty();
             // A member that serves only v2 must not load v3.
             return inBoth || member.v3InUse().isDone()
-                    ? new CopiesInV3(member, dual.getAsBoolean()).change(change, inBoth)
+                    ? new CopiesInV3(member, dual.getAsBoolean(), text -> tell(exchange, text)).change(change, inBoth)
                     : member.change(change);
         });
+    }
+
+    private static void tell(Exchange exchange, String notice) {
+        LOG.info("{}", notice);
+        exchange.response().getHeaders().put(ApiUse.NOTICE_HEADER, notice);
     }
 
     private static void answer(Context context, CommandOutcome outcome) {

@@ -9,6 +9,7 @@ import io.muster.api.console.Visitor;
 import io.muster.common.bytes.Utf8;
 import io.muster.http.server.Exchange;
 import io.muster.keyspace.Key;
+import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.reserved.ReservedAccess;
 import io.muster.traffic.audit.AuditEvent;
 import java.util.Base64;
@@ -32,6 +33,7 @@ final class BrowserSessions implements Doorkeeper {
 
     private final Authenticator authenticator;
     private final V2Rights rights;
+    private final V3Admission v3;
     private final BooleanSupplier lacksUsers;
     private final SessionCookies<Login> sessions;
 
@@ -45,7 +47,8 @@ final class BrowserSessions implements Doorkeeper {
     }
 
     /// @param lacksUsers whether the member is still receiving the users, and so cannot tell who is an administrator
-    BrowserSessions(Authenticator authenticator, V2Rights rights, long memberId, BooleanSupplier lacksUsers) {
+    BrowserSessions(Authenticator authenticator, V2Rights rights, V3Admission v3, long memberId, BooleanSupplier lacksUsers) {
+        this.v3 = v3;
         this.lacksUsers = lacksUsers;
         this.authenticator = authenticator;
         this.rights = rights;
@@ -55,9 +58,17 @@ final class BrowserSessions implements Doorkeeper {
     @Override
     public Visitor visitor(Request request) {
         Optional<String> session = sessions.use(request);
+        return new Person(rights, caller(request, session), () -> login(session).name());
+    }
+
+    @Override
+    public Keyspace keyspace(Request request, Key key) {
+        return v3.keyspace(request, caller(request, sessions.use(request)).get(), key);
+    }
+
+    private Supplier<Caller> caller(Request request, Optional<String> session) {
         Caller caller = Callers.of(Exchange.of(request));
-        boolean hasLogin = login(session).known() != null;
-        return new Person(rights, () -> hasLogin ? loggedIn(caller, login(session)) : caller, () -> login(session).name());
+        return login(session).known() == null ? () -> caller : () -> loggedIn(caller, login(session));
     }
 
     @Override

@@ -58,6 +58,7 @@ public final class ClientApi implements AutoCloseable {
     private final V3Roots v3Roots;
     private final V2Rights rights;
     private final Authenticator authenticator;
+    private final V3Admission v3Admission;
     private final StatusApi status;
     private final ProbesApi probes;
     private final MonitoringApi monitoring;
@@ -104,6 +105,7 @@ public final class ClientApi implements AutoCloseable {
         this.keys = new KeysHandler(member.keyspace(), member.clusterId(), member::status, syntax, usage, meters);
         var _ = keys.fanoutFault().thenAccept(fault -> member.conditions().threadEnded("fanout", fault));
         this.passwords = new Passwords(clock, passwordCost);
+        this.v3Admission = new V3Admission(member, servesV3, passwords);
         this.v3Roots = new V3Roots(member);
         this.rights = new V2Rights(member::access, v3Roots, member::reserved, secret.isPresent());
         this.audit = new HttpAudit(v3.audit(), member::survey);
@@ -245,7 +247,7 @@ public final class ClientApi implements AutoCloseable {
                 audit)));
         HttpServerSetup.listen(config, sockets, usage, v3);
         // first, because it has most requests
-        new KeysRoute(keys, rights).addTo(routes, settings.maxRequestBytes());
+        new KeysRoute(keys, rights, v3Admission).addTo(routes, settings.maxRequestBytes());
         if (settings.pages()) {
             addConsoleTo(routes);
         }
@@ -291,7 +293,7 @@ public final class ClientApi implements AutoCloseable {
             ProfilesApi.addTo(routes);
         }
         if (settings.fleetLock()) {
-            new FleetLockApi(member, rights, voters).addTo(routes);
+            new FleetLockApi(member, rights, voters, v3Admission).addTo(routes);
         }
         new StatsApi(member, leadership, clock).addTo(routes);
         if (v3.settings().servesGateway()) {
@@ -358,7 +360,7 @@ public final class ClientApi implements AutoCloseable {
     private synchronized BrowserSessions sessions() {
         BrowserSessions open = sessions;
         if (open == null) {
-            open = new BrowserSessions(authenticator, rights, member.id(), member::isPartial);
+            open = new BrowserSessions(authenticator, rights, v3Admission, member.id(), member::isPartial);
             sessions = open;
         }
         return open;

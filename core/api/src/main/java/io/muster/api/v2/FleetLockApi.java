@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
 final class FleetLockApi {
     private static final Logger LOG = LoggerFactory.getLogger(FleetLockApi.class);
 
+    private static final String PRE_REBOOT = "/v1/pre-reboot";
     private static final int GROUPS_MAX = 100;
     private static final int LOOKUP_SECONDS = 3;
 
@@ -50,6 +51,7 @@ final class FleetLockApi {
     private final MemberStores member;
     private final V2Rights rights;
     private final VotersApi voters;
+    private final V3Admission v3;
     private final MemberHosts hosts = new MemberHosts(InetAddress::getAllByName);
     private final AtomicInteger groupsBeingCreated = new AtomicInteger();
     private final AtomicBoolean warned = new AtomicBoolean();
@@ -58,14 +60,15 @@ final class FleetLockApi {
         void serve(Context context, RebootLock lock, FleetLockClient client);
     }
 
-    FleetLockApi(MemberStores member, V2Rights rights, VotersApi voters) {
+    FleetLockApi(MemberStores member, V2Rights rights, VotersApi voters, V3Admission v3) {
+        this.v3 = v3;
         this.voters = voters;
         this.member = member;
         this.rights = rights;
     }
 
     void addTo(Routes routes) {
-        add(routes, "/v1/pre-reboot", this::preReboot);
+        add(routes, PRE_REBOOT, this::preReboot);
         add(routes, "/v1/steady-state", FleetLockApi::steadyState);
     }
 
@@ -100,8 +103,12 @@ final class FleetLockApi {
             refuse(context, 400, "invalid_request", String.valueOf(e.getMessage()));
             return;
         }
-        Keyspace keyspace = member.keyspace();
-        RequestTrail trail = RequestTrail.of(Exchange.of(context).request());
+        Exchange exchange = Exchange.of(context);
+        // Releasing a slot rewrites the lock, but adds nothing.
+        Keyspace keyspace = exchange.path().equals(PRE_REBOOT)
+                ? v3.keyspace(exchange.request(), Callers.of(exchange), RebootLock.ALL.child("semaphore"))
+                : member.keyspace();
+        RequestTrail trail = RequestTrail.of(exchange.request());
         RebootLock lock = new RebootLock(command -> trail.submit(keyspace, command), keyspace::get, client.group());
         trail.concerns(KeyUse.PUT, lock.key(), false);
         trail.detail("holder", client.id());

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The route `/v2/keys`, which checks each request and each event of a watch against its caller's permissions.
-record KeysRoute(KeysHandler keys, V2Rights rights) implements RouteHandler {
+record KeysRoute(KeysHandler keys, V2Rights rights, V3Admission v3) implements RouteHandler {
     private static final String PREFIX = "/v2/keys";
 
     void addTo(Routes routes, int maxRequestBytes) {
@@ -33,7 +33,7 @@ record KeysRoute(KeysHandler keys, V2Rights rights) implements RouteHandler {
     public void serve(Exchange exchange) {
         String written = exchange.path().substring(PREFIX.length());
         Key key = Key.of(written);
-        keys.serve(key, new Rules(rights, Callers.of(exchange), written, key), exchange);
+        keys.serve(v3.keyspace(exchange, key), key, new Rules(rights, Callers.of(exchange), written, key), exchange);
     }
 
     @Override

@@ -38,6 +38,9 @@ final class UsedApis {
         note(Fact.SHARED_USER, copies.hasSharedUser());
         note(Fact.NAMESAKES, facts.contains(Fact.SHARED_USER) && copies.hasNamesakes());
         if (!dual || !copies.isUndecided()) {
+            if (facts.contains(Fact.V2_USERS) && !facts.contains(Fact.V3_KEYS) && copies.v3HasOnlyCopies()) {
+                facts.removeAll(List.of(Fact.V3_USERS, Fact.V3_ROOT));
+            }
             return;
         }
         facts.add(Fact.UNDECIDED);

@@ -191,6 +191,11 @@ public final class LocalServer implements AutoCloseable, MemberView {
     }
 
     @Override
+    public Keyspace boundedKeyspace(Supplier<CompletableFuture<Boolean>> exempt) {
+        return keyspace;
+    }
+
+    @Override
     public Keyspace keyspace() {
         return keyspace;
     }

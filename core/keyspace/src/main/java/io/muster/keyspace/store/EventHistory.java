@@ -14,6 +14,7 @@ final class EventHistory {
     private final @Nullable HistorySlot[] ring;
     private int size;
     private long length;
+    private long heapBytes;
     private long lastIndex;
     private boolean used;
 
@@ -37,9 +38,14 @@ final class EventHistory {
         size++;
         used = used || slot.showsUse();
         length += slot.length();
+        heapBytes += slot.heapBytes();
         while (length > Store.HISTORY_LENGTH_MAX && size > 1) {
             forgetOldest();
         }
+    }
+
+    long heapBytes() {
+        return heapBytes;
     }
 
     long lastIndex() {
@@ -91,6 +97,7 @@ final class EventHistory {
         Arrays.fill(ring, null);
         size = 0;
         length = 0;
+        heapBytes = 0;
         lastIndex = slots.isEmpty() ? last : slots.getFirst().index() - 1;
         used = false;
         for (HistorySlot slot : slots) {
@@ -126,6 +133,7 @@ final class EventHistory {
         ring[oldest] = null;
         size--;
         length -= slot == null ? 0 : slot.length();
+        heapBytes -= slot == null ? 0 : slot.heapBytes();
     }
 
     private int place(long index) {

@@ -13,16 +13,22 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The keys with an expiration, earliest first, then by creation. The queue is computed from the tree, so
 /// snapshots do not contain it. Only the applying thread uses it.
 final class ExpiryQueue {
-    private record Due(Instant when, long createdIndex, Key key) {}
+    private record Due(Instant when, long createdIndex, Key key) {
+        long heapBytes() {
+            return Footprint.OBJECT_BYTES + Footprint.of(key.path());
+        }
+    }
 
     private final NavigableSet<Due> byTime = new TreeSet<>(
             Comparator.comparing(Due::when).thenComparing(Due::createdIndex).thenComparing(Due::key));
     private final NavigableMap<String, Due> byPath = new TreeMap<>();
+    private final AtomicLong heapBytes = new AtomicLong();
 
     /// The queue of all keys in a tree that expire.
     static ExpiryQueue of(Tree.Directory root) {
@@ -93,6 +99,11 @@ final class ExpiryQueue {
         return new IllegalStateException("due to expire, but not in the tree: " + key);
     }
 
+    /// Its [Footprint]. Any thread may call this.
+    long heapBytes() {
+        return heapBytes.get();
+    }
+
     Optional<Instant> next() {
         return byTime.isEmpty() ? Optional.empty() : Optional.of(byTime.first().when);
     }
@@ -108,20 +119,26 @@ final class ExpiryQueue {
             Due due = new Due(when, createdIndex, key);
             byTime.add(due);
             byPath.put(key.path(), due);
+            heapBytes.addAndGet(due.heapBytes());
         }
     }
 
     private void remove(String path) {
         Due due = byPath.remove(path);
         if (due != null) {
-            byTime.remove(due);
+            forget(due);
         }
+    }
+
+    private void forget(Due due) {
+        byTime.remove(due);
+        heapBytes.addAndGet(-due.heapBytes());
     }
 
     private void removeBelow(Key key) {
         var below = PathRange.below(byPath, key);
         if (!below.isEmpty()) {
-            byTime.removeAll(below.values());
+            below.values().forEach(this::forget);
             below.clear();
         }
     }

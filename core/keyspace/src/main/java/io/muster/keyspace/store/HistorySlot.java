@@ -49,6 +49,21 @@ public record HistorySlot(long index, @Nullable Event event) {
                 : event.node().key().path().length() + lengthOf(event.node()) + lengthOf(event.prevNode());
     }
 
+    /// Its [Footprint].
+    long heapBytes() {
+        return event == null
+                ? 0
+                : Footprint.OBJECT_BYTES
+                        + Footprint.of(event.node().key().path())
+                        + bytesOf(event.node())
+                        + bytesOf(event.prevNode());
+    }
+
+    private static long bytesOf(@Nullable Node node) {
+        String value = node == null ? null : node.value();
+        return value == null ? 0 : Footprint.of(value);
+    }
+
     private static long lengthOf(@Nullable Node node) {
         String value = node == null ? null : node.value();
         return value == null ? 0 : value.length();

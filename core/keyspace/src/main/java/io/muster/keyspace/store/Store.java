@@ -55,7 +55,7 @@ public final class Store {
 
     private final WatchHub hub;
     private final StoreCounters tally = new StoreCounters();
-    private ExpiryQueue expiries = new ExpiryQueue();
+    private volatile ExpiryQueue expiries = new ExpiryQueue();
     private volatile State state =
             new State(Tree.Directory.EMPTY_ROOT, 0, Instant.EPOCH, ClusterMembers.NONE, Access.NONE, Optional.empty());
     private volatile ClusterRecord cluster = ClusterRecord.INITIAL;
@@ -134,6 +134,10 @@ public final class Store {
     /// The index of the last change.
     public long index() {
         return state.index;
+    }
+
+    public Footprint footprint() {
+        return new Footprint(state.root.heapBytes() + expiries.heapBytes(), hub.historyBytes());
     }
 
     /// The current tree.

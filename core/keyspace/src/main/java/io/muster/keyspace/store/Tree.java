@@ -49,13 +49,15 @@ public sealed interface Tree {
     ///
     /// @param children by last segment, in the order of their UTF-8 bytes
     /// @param sum of the children's digests, see [TreeDigest]
+    /// @param heapBytes the [Footprint] of all nodes below it
     record Directory(
             PSortedMap<String, Tree> children,
             @Nullable Instant expiration,
             long modifiedIndex,
             long createdIndex,
             long sum,
-            long weight)
+            long weight,
+            long heapBytes)
             implements Tree {
         // A node's indices, lengths and flags.
         private static final int NODE_BYTES = 10;
@@ -67,7 +69,30 @@ public sealed interface Tree {
                 @Nullable Instant expiration,
                 long modifiedIndex,
                 long createdIndex) {
-            this(children, expiration, modifiedIndex, createdIndex, TreeDigest.sum(children), weigh(children));
+            this(
+                    children,
+                    expiration,
+                    modifiedIndex,
+                    createdIndex,
+                    TreeDigest.sum(children),
+                    weigh(children),
+                    measure(children));
+        }
+
+        private static long measure(Map<String, Tree> children) {
+            long bytes = 0;
+            for (Map.Entry<String, Tree> child : children.entrySet()) {
+                bytes += measure(child.getKey(), child.getValue());
+            }
+            return bytes;
+        }
+
+        private static long measure(String name, @Nullable Tree child) {
+            return switch (child) {
+                case null -> 0;
+                case File file -> Footprint.OBJECT_BYTES + Footprint.of(name) + Footprint.of(file.value);
+                case Directory directory -> Footprint.OBJECT_BYTES + Footprint.of(name) + directory.heapBytes;
+            };
         }
 
         private static long weigh(Map<String, Tree> children) {
@@ -105,14 +130,28 @@ public sealed interface Tree {
             Tree old = children.get(name);
             long changed = sumWithout(named, old) + TreeDigest.term(named, child);
             long heavier = weight - weigh(name, old) + weigh(name, child);
-            return new Directory(children.plus(name, child), expiration, modifiedIndex, createdIndex, changed, heavier);
+            return new Directory(
+                    children.plus(name, child),
+                    expiration,
+                    modifiedIndex,
+                    createdIndex,
+                    changed,
+                    heavier,
+                    heapBytes - measure(name, old) + measure(name, child));
         }
 
         Directory without(String name) {
             Tree old = children.get(name);
             long changed = sumWithout(TreeDigest.checksum(name), old);
             long lighter = weight - weigh(name, old);
-            return new Directory(children.minus(name), expiration, modifiedIndex, createdIndex, changed, lighter);
+            return new Directory(
+                    children.minus(name),
+                    expiration,
+                    modifiedIndex,
+                    createdIndex,
+                    changed,
+                    lighter,
+                    heapBytes - measure(name, old));
         }
 
         private long sumWithout(int nameChecksum, @Nullable Tree child) {
@@ -137,7 +176,7 @@ public sealed interface Tree {
         }
 
         Directory expiring(@Nullable Instant when) {
-            return new Directory(children, when, modifiedIndex, createdIndex, sum, weight);
+            return new Directory(children, when, modifiedIndex, createdIndex, sum, weight, heapBytes);
         }
     }
 }

@@ -66,6 +66,12 @@ final class WatchHub {
         }
     }
 
+    long historyBytes() {
+        synchronized (lock) {
+            return history.heapBytes();
+        }
+    }
+
     List<HistorySlot> slots() {
         synchronized (lock) {
             return history.slots();

@@ -14,6 +14,9 @@ public record ApiUse(String version, List<Fact> facts) {
     /// The query with which a v2 request asks for the same user, role or switch in v3. See [Fact#UNDECIDED].
     public static final String IN_BOTH = "v3=true";
 
+    /// The response header that says what a change of v2's users, roles or switch has removed or disabled in v3.
+    public static final String NOTICE_HEADER = "x-muster-notice";
+
     /// These are public, so they name no key and no user but root.
     public enum Fact {
         /// A key, now or in the history.

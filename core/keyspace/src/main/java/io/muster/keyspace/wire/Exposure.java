@@ -43,7 +43,8 @@ public enum Exposure {
     /// The header of `/v2/config/local/proxy` that lists the checks of a proxy's own exposures, separated by commas.
     public static final String PROXY_HEADER = "x-muster-exposures";
 
-    private static final String FLEET = ", and so run a fleet unit as root on every machine that runs fleet";
+    /// What follows from write access to fleet's keys.
+    public static final String FLEET = ", and so run a fleet unit as root on every machine that runs fleet";
     private static final String SECRET =
             "use a cluster secret with only https URLs (docs/operate/secret.md in the manual)";
 

@@ -83,6 +83,8 @@ class DigestTest {
         assertTrue(root.weight() > 1000 && root.weight() < 1100);
         assertEquals(new Tree.Directory(below.children(), null, 1, 1).weight(), below.weight());
         assertEquals(0, root.without("d").weight());
+        assertEquals(new Tree.Directory(below.children(), null, 1, 1).heapBytes(), below.heapBytes());
+        assertEquals(0, root.without("d").heapBytes());
     }
 
     @Test
@@ -99,7 +101,7 @@ class DigestTest {
     // Replaces the only child without updating the sum, as faulty memory does.
     private static boolean isDamaged(Tree.Directory parent, String name, Tree child) {
         var changed = new Tree.Directory(
-                parent.children().minus("a").plus(name, child), null, 1, 1, parent.sum(), parent.weight());
+                parent.children().minus("a").plus(name, child), null, 1, 1, parent.sum(), parent.weight(), 0);
         return TreeDigest.isDamaged(Tree.Directory.EMPTY_ROOT.with("d", changed), () -> false);
     }
 

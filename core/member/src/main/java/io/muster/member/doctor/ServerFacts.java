@@ -2,6 +2,7 @@ package io.muster.member.doctor;
 
 import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.keyspace.wire.Exposure;
 import io.muster.member.Member;
 import io.muster.member.peer.Resilience;
@@ -24,8 +25,7 @@ public record ServerFacts(
         List<String> machine,
         List<String> addresses) {
     // These travel as `openApis`.
-    private static final Set<String> OPEN_APIS =
-            Set.of(Exposure.V2.warning().check(), Exposure.V3.warning().check());
+    private static final Set<Problem> OPEN_APIS = Set.of(Exposure.V2.warning(), Exposure.V3.warning());
 
     /// Adds what the member knows, including its conditions.
     public Vitals with(Member member) {
@@ -48,7 +48,7 @@ public record ServerFacts(
                 keepsV2,
                 member.targetSize(),
                 member.conditions().current().stream()
-                        .filter(condition -> !OPEN_APIS.contains(condition.check()))
+                        .filter(condition -> !OPEN_APIS.contains(condition))
                         .toList(),
                 secrets,
                 new Resilience(

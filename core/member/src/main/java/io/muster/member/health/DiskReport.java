@@ -39,7 +39,7 @@ public record DiskReport(
     /// What a member with this disk tells people of itself.
     ///
     /// @param index the Raft index that it applied last
-    public MemberFigures figures(long index, @Nullable Vitals vitals, @Nullable Standing standing) {
+    public MemberFigures figures(long index, @Nullable Vitals vitals, @Nullable Standing standing, long heapBytes) {
         String remedy = refusal == null && damage.isEmpty() && !slow.isZero()
                 ? "; stop what else uses it, or move the log to a faster one with --wal-dir"
                 : "";
@@ -51,6 +51,7 @@ public record DiskReport(
                 trouble() + remedy,
                 vitals,
                 !damage.isEmpty(),
-                standing);
+                standing,
+                heapBytes);
     }
 }

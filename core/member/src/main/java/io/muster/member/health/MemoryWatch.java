@@ -104,8 +104,13 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
         return shortage;
     }
 
-    long mostBytes() {
+    public long mostBytes() {
         return heap.mostBytes();
+    }
+
+    /// The live data at which a member with this much memory rejects writes.
+    static long fullBytes(long mostBytes) {
+        return mostBytes / 100 * FULL_PERCENT;
     }
 
     /// Counts the bytes of an applied log entry.
@@ -148,7 +153,7 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
         unseen.set(0);
         boolean wasShort = shortage != null;
         long most = heap.mostBytes();
-        long full = most / 100 * (wasShort ? ROOMY_PERCENT : FULL_PERCENT);
+        long full = wasShort ? most / 100 * ROOMY_PERCENT : fullBytes(most);
         long used = heap.usedBytes();
         if (used < full) {
             shortage = null;
@@ -206,7 +211,7 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
         return new Failure(ErrorCode.RAFT_INTERNAL, "etcdserver: " + reason + ", and writes go on", 0);
     }
 
-    private static boolean adds(Command command) {
+    static boolean adds(Command command) {
         return switch (command) {
             case Command.Create _, Command.CreateInOrder _ -> true;
             case Command.Set set -> !set.refresh();

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param vitals null from an earlier release, and while the member starts
 /// @param damaged whether the trouble is a damaged file
 /// @param standing null from releases up to 0.4.0, and from a member that has stopped for its repair
+/// @param heapBytes its memory for long-lived objects; 0 from releases up to 0.4.0
 public record MemberFigures(
         String version,
         long index,
@@ -20,10 +21,11 @@ public record MemberFigures(
         String trouble,
         @Nullable Vitals vitals,
         boolean damaged,
-        @Nullable Standing standing) {
+        @Nullable Standing standing,
+        long heapBytes) {
     /// The figures of a member without damage.
     public MemberFigures(
             String version, long index, long memoryBytes, long freeBytes, String trouble, @Nullable Vitals vitals) {
-        this(version, index, memoryBytes, freeBytes, trouble, vitals, false, null);
+        this(version, index, memoryBytes, freeBytes, trouble, vitals, false, null, 0);
     }
 }

@@ -51,7 +51,7 @@ record WaitingView(MemberIdentity identity, int supportedVersion, String finding
 
     @Override
     public MemberFigures figures() {
-        return new DiskReport(Duration.ZERO, 0, null, finding, false, false).figures(0, null, null);
+        return new DiskReport(Duration.ZERO, 0, null, finding, false, false).figures(0, null, null, 0);
     }
 
     @Override

@@ -13,13 +13,15 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Makes a change of v3's users or roles, and then removes v2's copies. v3 authentication can then close v2.
 ///
 /// @param dual whether roles count as copies even without a shared user
 /// @param v2Requested whether the member's flags ask for v2
-public record CopiesInV2(MemberView member, boolean dual, boolean v2Requested) {
+/// @param notice told what was removed or disabled in v2, before the change completes
+public record CopiesInV2(MemberView member, boolean dual, boolean v2Requested, Consumer<String> notice) {
     private static final V3Error INCOMPLETE = new V3Error(
             V3Error.Code.FAILED_PRECONDITION,
             "v3 has this change, but updating v2's copies of the users and roles failed; check them with"
@@ -37,7 +39,33 @@ public record CopiesInV2(MemberView member, boolean dual, boolean v2Requested) {
             chain = chain.thenCompose(last -> last.then(_ -> member.change(step)
                     .thenApply(outcome -> outcome instanceof AccessOutcome ? last : INCOMPLETE.<A>result())));
         }
-        return chain;
+        String removed = describe(steps);
+        return chain.thenApply(result -> {
+            if (result instanceof Result.Ok && !removed.isEmpty()) {
+                notice.accept(removed);
+            }
+            return result;
+        });
+    }
+
+    private static String describe(List<AccessChange> steps) {
+        List<String> done = new ArrayList<>();
+        long users =
+                steps.stream().filter(AccessChange.DeleteUser.class::isInstance).count();
+        long roles =
+                steps.stream().filter(AccessChange.DeleteRole.class::isInstance).count();
+        if (steps.contains(new AccessChange.Disable())) {
+            done.add("disabled v2's authentication, which admitted guests to all keys");
+        }
+        if (users > 0) {
+            done.add("removed " + (users == 1 ? "1 user" : users + " users") + " from v2");
+        }
+        if (roles > 0) {
+            done.add("removed " + (roles == 1 ? "1 role" : roles + " roles") + " from v2");
+        }
+        return done.isEmpty()
+                ? ""
+                : "Earlier commands applied to both APIs, so this one also " + String.join(", and ", done) + ".";
     }
 
     // Keeps the copies that stay in step. v2's authentication needs its root user.
@@ -74,8 +102,8 @@ public record CopiesInV2(MemberView member, boolean dual, boolean v2Requested) {
         }
         if (before.v2().enabled()) {
             // Without v3's authentication, v2's is all that protects either API.
-            boolean needed = !before.v3().enabled() || v2Requested || V2Use.hasHadKeys(member.survey());
-            if (needed && !disables) {
+            boolean keepsV2 = v2Requested || V2Use.hasHadKeys(member.survey());
+            if (!before.v3().enabled() || (keepsV2 && !disables)) {
                 return steps;
             }
             steps.add(new AccessChange.Disable());

@@ -19,23 +19,26 @@ import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.access.AccessVerdict;
-import io.muster.keyspace.access.Role;
 import io.muster.member.MemberView;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.auth.AuthState;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
-/// Makes a change of v2's users or roles, and then repeats it in v3 or removes v3's copies.
+/// Makes a change of v2's users or roles, and then repeats it in v3 where that is meant.
 ///
 /// @param dual whether roles count as copies even without a shared user
-public record CopiesInV3(MemberView member, boolean dual) {
+/// @param notice told what was removed or disabled in v3, before the change completes
+public record CopiesInV3(MemberView member, boolean dual, Consumer<String> notice) {
     // Clients take a 5xx status for an outage, and do not show its message.
     private static final int CONFLICT = 409;
+
+    /// @param notice empty unless the steps remove or disable something
+    private record Sequel(List<AuthCommand.Builder> steps, String notice) {}
 
     /// Makes the change in v2, and then those that follow from it in v3.
     ///
@@ -50,11 +53,11 @@ public record CopiesInV3(MemberView member, boolean dual) {
             }
             UserCopies before = UserCopies.of(member);
             List<AuthCommand.Builder> copy = inBoth && before.isUndecided() ? copy(change, before) : List.of();
-            List<AuthCommand.Builder> steps = copy.isEmpty() ? ofOwnChange(change, before) : copy;
+            Sequel sequel = copy.isEmpty() ? ofOwnChange(change, inBoth, before) : new Sequel(copy, "");
             return member.change(change)
                     .thenCompose(outcome ->
                             outcome instanceof AccessOutcome done && !(done.verdict() instanceof AccessVerdict.Refused)
-                                    ? follow(done, steps)
+                                    ? follow(done, sequel)
                                     : completedFuture(outcome));
         });
     }
@@ -87,25 +90,35 @@ public record CopiesInV3(MemberView member, boolean dual) {
         };
     }
 
-    // A user of both APIs keeps one password, and changing it shows no preference for either. It ends in both.
-    private List<AuthCommand.Builder> ofOwnChange(AccessChange change, UserCopies before) {
-        // v3's keys show that its users are in use, whatever happens in v2.
-        boolean inUse = before.v3().enabled() && member.v3().state().revision() > 1;
-        List<AuthCommand.Builder> removal =
-                inUse && !(change instanceof AccessChange.Disable) ? List.of() : removal(before);
+    // A user of both APIs keeps one password, and ends in both. Nothing else of v3 follows v2 unless the client asks.
+    private Sequel ofOwnChange(AccessChange change, boolean inBoth, UserCopies before) {
+        boolean unused = before.v3HasOnlyCopies();
         return switch (change) {
             case AccessChange.PutUser user
-            when before.isShared(user.name()) -> password(user.name(), user.passwordHash());
+            when before.isShared(user.name()) -> new Sequel(password(user.name(), user.passwordHash()), "");
             case AccessChange.UpdateUser user
-            when removal.isEmpty() && before.isShared(user.name()) -> password(user.name(), user.passwordHash());
-            case AccessChange.DeleteUser user
-            when removal.isEmpty()
-                    && before.isShared(user.name())
-                    && !user.name().equals(AuthState.ROOT) -> List.of(deletion(user.name()));
-            // Users of v3 are advised to do this too.
-            case AccessChange.DeleteRole role
-            when role.name().equals(Role.GUEST) && before.v3().enabled() -> List.of();
-            default -> removal;
+            when before.isShared(user.name()) -> new Sequel(password(user.name(), user.passwordHash()), "");
+            case AccessChange.DeleteUser(String name)
+            when before.isShared(name)
+                    && (!name.equals(AuthState.ROOT) || (unused && !before.v3().enabled())) ->
+                new Sequel(List.of(deletion(name)), "This user was in both APIs, and is now removed from v3 too.");
+            case AccessChange.DeleteRole(String name)
+            when (dual || before.hasSharedUser()) && unused && before.v3().role(name) != null ->
+                new Sequel(
+                        List.of(AuthCommand.newBuilder()
+                                .setRoleDelete(
+                                        AuthRoleDeleteRequest.newBuilder().setRole(name))),
+                        "This role was in both APIs, and is now removed from v3 too.");
+            // This undoes an "auth enable" for both APIs, as long as that protects nothing in v3.
+            case AccessChange.Disable _
+            when inBoth
+                    && unused
+                    && before.v3().enabled()
+                    && member.v3().state().revision() == 1 ->
+                new Sequel(
+                        List.of(AuthCommand.newBuilder().setDisable(AuthDisableRequest.getDefaultInstance())),
+                        "Authentication was enabled in both APIs, and is now disabled in v3 too, which has no keys.");
+            default -> new Sequel(List.of(), "");
         };
     }
 
@@ -123,28 +136,9 @@ public record CopiesInV3(MemberView member, boolean dual) {
         return Base64.getEncoder().encodeToString(hash.getBytes(StandardCharsets.UTF_8));
     }
 
-    // v2's authentication then protects v3.
-    private List<AuthCommand.Builder> removal(UserCopies before) {
-        List<AuthCommand.Builder> steps = new ArrayList<>();
-        if (!(dual || before.hasSharedUser()) || !before.v3HasOnlyCopies()) {
-            return steps;
-        }
-        if (before.v3().enabled()) {
-            steps.add(AuthCommand.newBuilder().setDisable(AuthDisableRequest.getDefaultInstance()));
-        }
-        for (String name : before.v3().userNames()) {
-            steps.add(deletion(name));
-        }
-        for (String name : before.v3().roleNames()) {
-            steps.add(AuthCommand.newBuilder()
-                    .setRoleDelete(AuthRoleDeleteRequest.newBuilder().setRole(name)));
-        }
-        return steps;
-    }
-
-    private CompletableFuture<CommandOutcome> follow(AccessOutcome done, List<AuthCommand.Builder> steps) {
+    private CompletableFuture<CommandOutcome> follow(AccessOutcome done, Sequel sequel) {
         CompletableFuture<Result<AccessOutcome>> chain = completedFuture(Result.of(done));
-        for (AuthCommand.Builder step : steps) {
+        for (AuthCommand.Builder step : sequel.steps) {
             V3Command command = V3Command.newBuilder()
                     .setAuth(step)
                     .setIdentity(Identity.newBuilder().setRoot(true))
@@ -152,8 +146,15 @@ public record CopiesInV3(MemberView member, boolean dual) {
             chain = chain.thenCompose(
                     last -> last.then(_ -> member.v3().propose(command).thenApply(result -> result.map(_ -> done))));
         }
-        return chain.thenApply(result ->
-                result instanceof Result.Failed<AccessOutcome> failed ? incomplete(done, failed.error()) : done);
+        return chain.thenApply(result -> {
+            if (result instanceof Result.Failed<AccessOutcome> failed) {
+                return incomplete(done, failed.error());
+            }
+            if (!sequel.notice.isEmpty()) {
+                notice.accept(sequel.notice);
+            }
+            return done;
+        });
     }
 
     private static CommandOutcome incomplete(AccessOutcome done, V3Error error) {

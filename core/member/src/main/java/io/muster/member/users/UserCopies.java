@@ -33,7 +33,7 @@ public record UserCopies(Access v2, AuthState v3) {
 
     /// Whether v2 has no user, role or grant of its own, and has not been closed to guests.
     public boolean v2HasOnlyCopies() {
-        return (!v2.enabled() || v2.roles().containsKey(Role.GUEST))
+        return (!v2.enabled() || Role.DEFAULT_GUEST.equals(v2.roles().get(Role.GUEST)))
                 && v2.users().values().stream()
                         .allMatch(user -> isShared(user) && isPlain(user.name(), user.roleNames()))
                 && v2.roles().values().stream()
@@ -42,7 +42,7 @@ public record UserCopies(Access v2, AuthState v3) {
     }
 
     /// The same for v3. Its authentication counts as a copy only while v2's would protect it.
-    boolean v3HasOnlyCopies() {
+    public boolean v3HasOnlyCopies() {
         return (v2.enabled() || !v3.enabled())
                 && v3.userNames().stream().allMatch(this::isCopiedUser)
                 && v3.roleNames().stream().allMatch(this::isCopiedRole);

@@ -120,7 +120,7 @@ class ObserverTest {
     }
 
     private MemberFigures figures(long behindMillis, Standing standing) {
-        return new MemberFigures("1", 1_000_000 + 10 * (millis() - behindMillis), 0, 0, "", null, false, standing);
+        return new MemberFigures("1", 1_000_000 + 10 * (millis() - behindMillis), 0, 0, "", null, false, standing, 0);
     }
 
     private static Observed observed(long id, @Nullable MemberFigures figures) {

@@ -177,6 +177,14 @@ public final class AuthState {
         return rights(identity).mayRead(range) ? null : V3Error.PERMISSION_DENIED;
     }
 
+    /// Whether this user exists, and may put the key.
+    public boolean mayWrite(String user, ByteString key) {
+        Identity identity =
+                Identity.newBuilder().setUser(user).setAuthRevision(revision()).build();
+        return checkUser(identity) == null
+                && (isRoot(identity) || rights(identity).mayWrite(KeyRange.single(key)));
+    }
+
     /// Why the identity may not do what needs the root role; null if it may.
     public @Nullable V3Error checkRoot(Identity identity) {
         V3Error error = checkUser(identity);

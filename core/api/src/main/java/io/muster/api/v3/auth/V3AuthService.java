@@ -13,6 +13,7 @@ import io.muster.api.v3.call.V3Gate;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Policy;
 import io.muster.api.v3.call.V3Service;
+import io.muster.grpc.V2Report;
 import io.muster.grpc.log.AuthCommand;
 import io.muster.grpc.log.StoredRole;
 import io.muster.grpc.log.StoredUser;
@@ -60,6 +61,7 @@ import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.auth.AuthState;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -308,13 +310,18 @@ public final class V3AuthService implements V3Service {
     private CompletableFuture<Result<Message>> propose(AuthCommand.Builder command, V3Call call) {
         Emulation mode = policy.emulation().get();
         V3Error closed = ReservedCalls.refusal(call, context.member());
-        return closed != null
-                ? CompletableFuture.completedFuture(closed.result())
-                : new CopiesInV2(context.member(), mode.dual(), mode.v2() == Emulation.V2Api.SERVED)
-                        .change(
-                                command,
-                                () -> context.propose(
-                                        V3Command.newBuilder().setAuth(command), call.identity(), Message.class));
+        if (closed != null) {
+            return CompletableFuture.completedFuture(closed.result());
+        }
+        List<String> notices = new CopyOnWriteArrayList<>();
+        return new CopiesInV2(context.member(), mode.dual(), mode.v2() == Emulation.V2Api.SERVED, notices::add)
+                .change(
+                        command,
+                        () -> context.propose(V3Command.newBuilder().setAuth(command), call.identity(), Message.class))
+                .thenApply(result -> {
+                    notices.forEach(notice -> LOG.info("{}", notice));
+                    return notices.isEmpty() ? result : result.map(response -> V2Report.withNotices(response, notices));
+                });
     }
 
     private <Q extends Message> V3Method<Q, Message> change(
