@@ -32,6 +32,7 @@ final class Runbooks {
                     "clock",
                     "versions",
                     "restore-setting",
+                    "audit-off",
                     "client-url",
                     "healing-version",
                     "incomplete",

@@ -37,7 +37,13 @@ class AuditCommandTest {
         Files.writeString(
                 root.resolve("audit.log"),
                 line("a", 3, 4, "ann", "KV/Range", "'read':true,'keys':[{'action':'read','key':'/app/x'}]")
-                        + line("a", 4, 5, "", "Lease/LeaseExpire", "'details':{'lease':'11'}")
+                        + line(
+                                "a",
+                                4,
+                                5,
+                                "",
+                                "Lease/LeaseExpire",
+                                "'details':{'lease':'11'},'keys':[{'action':'delete','key':'/app/x'}]")
                         + line(
                                         "a",
                                         5,
@@ -74,6 +80,14 @@ class AuditCommandTest {
                 Searched member b from 2030-01-31T14:00:03Z to 2030-01-31T14:00:06Z.
                 Each member logs only the requests that it received, so search the files of all members.
                 """, run.err());
+    }
+
+    @Test
+    void marksAClaimAndACount() {
+        ofB = line("b", 1, 3, "", "KV/Put", "'certificate':'edge','claimedCertificate':'billing','count':7");
+
+        String out = audit(Map.of(), "--user", "billing", "-").out();
+        assertTrue(out.contains(" edge (claims billing) ") && out.endsWith(" count=7\n"), out);
     }
 
     @Test

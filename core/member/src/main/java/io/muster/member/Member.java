@@ -44,6 +44,7 @@ import io.muster.member.repair.DamageWatch;
 import io.muster.member.repair.RepairNeed;
 import io.muster.member.repair.RepairWait;
 import io.muster.member.replica.AppliedState;
+import io.muster.member.replica.ApplyObserver;
 import io.muster.member.replica.Machine;
 import io.muster.member.replica.MemberSettings;
 import io.muster.member.replica.RaftSettings;
@@ -288,6 +289,11 @@ public final class Member implements MemberView, AutoCloseable {
     /// Treats directories as reserved until the cluster's reservations are settled, or the next call.
     public void presumeReserved(List<Key> directories) {
         presumedReserved = directories;
+    }
+
+    /// Whether it writes an audit log.
+    public boolean audits() {
+        return !parts.observer.equals(ApplyObserver.NONE);
     }
 
     /// See [OwnHistory#missedBootstrap].

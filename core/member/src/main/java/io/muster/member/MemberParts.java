@@ -44,6 +44,7 @@ import io.muster.member.peer.Residence;
 import io.muster.member.peer.Vitals;
 import io.muster.member.repair.DamageWatch;
 import io.muster.member.repair.RepairContext;
+import io.muster.member.replica.ApplyObserver;
 import io.muster.member.replica.ClientKeyspace;
 import io.muster.member.replica.ExpiryTimer;
 import io.muster.member.replica.LogClock;
@@ -72,6 +73,7 @@ final class MemberParts {
     final Membership membership;
     final ConditionList conditions;
     private final RaftSettings settings;
+    final ApplyObserver observer;
     final Storage storage;
     final Store store;
     final MemberLinks links;
@@ -118,6 +120,7 @@ final class MemberParts {
         this.appends = new AppendMeter(scheduler::nanoTime);
         this.membership = settings.membership();
         this.settings = settings.raft();
+        this.observer = settings.observer();
         this.storage = storage;
         this.damage = damage;
         long forced = ForcedGroup.lastIndex(storage);
@@ -174,6 +177,7 @@ final class MemberParts {
                 () -> clock.now().plusMillis(state.v3Mark().clockMillis()),
                 new DigestLog(),
                 damage::found,
+                state::observerOf,
                 new CompletableFuture<>(),
                 meters));
         this.versionGuard = new VersionGuard(this.settings.maxClusterVersion(), store, storage, engine);
@@ -285,6 +289,9 @@ final class MemberParts {
     /// leaves only the storage open.
     void start(MemberSettings given, Machine machine, MeterRegistry meters) {
         Duration election = settings.election();
+        state.observe(observer, engine.lastIndex());
+        observer.opened(
+                given.forceNewCluster() || given.written() != null ? 0 : engine.lastIndex(), keyspace.firstBatch());
         try {
             v3.recover();
             links.open(
@@ -388,6 +395,7 @@ final class MemberParts {
         // First, so that the engine does not wait for a copy of the v3 store.
         v3.close();
         engine.close();
+        observer.closed(engine.lastIndex());
         keyspace.close();
         members.close();
         links.close();

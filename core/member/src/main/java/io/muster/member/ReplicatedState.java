@@ -21,6 +21,7 @@ import io.muster.member.health.MemoryQuorum;
 import io.muster.member.history.OwnHistory;
 import io.muster.member.membership.VersionGuard;
 import io.muster.member.replica.AppliedState;
+import io.muster.member.replica.ApplyObserver;
 import io.muster.member.replica.EntrySplitter;
 import io.muster.member.replica.LogClock;
 import io.muster.member.replica.ReplicatedKeyspace;
@@ -61,6 +62,8 @@ final class ReplicatedState implements Replica {
     private long snapshotsLoaded;
     private long appliedIndex;
     private long fingerprint;
+    private volatile ApplyObserver observer = ApplyObserver.NONE;
+    private volatile long observedAfter;
 
     /// @param keyspace has the requests that wait for entries
     ReplicatedState(long self, Store store, LogClock clock, ReplicatedKeyspace keyspace) {
@@ -70,6 +73,7 @@ final class ReplicatedState implements Replica {
         this.keyspace = keyspace;
         this.entries = new EntrySplitter(store);
         this.digest = new StoreDigest(store);
+        store.onExpiry((key, node, index) -> observerOf(appliedIndex).expired(key, node, index));
     }
 
     /// Shows each batch to the history before it is applied, and passes its v3 commands on.
@@ -78,6 +82,17 @@ final class ReplicatedState implements Replica {
         v3 = v3Replica;
         versions = guard;
         memory = memoryQuorum;
+    }
+
+    /// Reports the entries after this one.
+    void observe(ApplyObserver next, long raftIndex) {
+        observedAfter = raftIndex;
+        observer = next;
+    }
+
+    /// May be called from any thread.
+    ApplyObserver observerOf(long raftIndex) {
+        return raftIndex > observedAfter ? observer : ApplyObserver.NONE;
     }
 
     /// Makes the next call of [#load] use this state, which is that of the snapshot, instead of reading it.
@@ -104,6 +119,7 @@ final class ReplicatedState implements Replica {
         fingerprint = batch.fingerprint();
         List<Command> commands = batch.takeCommands();
         EntrySplitter.Split split = entries.apply(raftIndex, new Entry(batch.time(), commands));
+        observerOf(raftIndex).applied(batch.origin(), batch.number(), batch.time(), commands);
         recordDigest(raftIndex);
         if (versions != null) {
             versions.save();

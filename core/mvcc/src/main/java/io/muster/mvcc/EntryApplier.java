@@ -8,7 +8,9 @@ import io.muster.grpc.v3.AlarmMember;
 import io.muster.grpc.v3.AlarmRequest;
 import io.muster.grpc.v3.AlarmResponse;
 import io.muster.grpc.v3.AlarmType;
+import io.muster.grpc.v3.LeaseRevokeResponse;
 import io.muster.mvcc.api.EventDetail;
+import io.muster.mvcc.api.LeaseEnds;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.Revision;
 import io.muster.mvcc.api.V3Error;
@@ -36,6 +38,7 @@ final class EntryApplier {
     private final EntryChanges changes;
     private final Instant time;
     private final EntryRules rules;
+    private final LeaseEnds ends;
     private final EntryResponses responses;
     private final Set<Integer> incomplete = new LinkedHashSet<>(0);
     private int commands;
@@ -48,7 +51,14 @@ final class EntryApplier {
     private Alarms alarms;
     private AuthState auth;
 
-    EntryApplier(StoredState state, EntryChanges changes, Instant time, EntryRules rules, EventDetail events) {
+    EntryApplier(
+            StoredState state,
+            EntryChanges changes,
+            Instant time,
+            EntryRules rules,
+            EventDetail events,
+            LeaseEnds ends) {
+        this.ends = ends;
         this.changes = changes;
         this.time = time;
         this.rules = rules;
@@ -173,7 +183,7 @@ final class EntryApplier {
             case TXN -> Transaction.write(writer, command.getTxn(), responses);
             case COMPACT -> writer.compact(command.getCompact().getRevision());
             case ALARM -> withHeader(alarm(command.getAlarm()), writer);
-            case LEASE -> withHeader(Leases.apply(command.getLease(), time, changes.tables(), writer::delete), writer);
+            case LEASE -> withHeader(lease(command, writer), writer);
             case AUTH -> {
                 AuthState.Change change = auth.apply(command, changes.tables());
                 if (change.result() instanceof Result.Ok) {
@@ -183,6 +193,17 @@ final class EntryApplier {
             }
             case KIND_NOT_SET -> UNKNOWN_COMMAND.result();
         };
+    }
+
+    private Result<Message> lease(V3Command command, KeyWriter writer) {
+        Result<Message> result = Leases.apply(command.getLease(), time, changes.tables(), keys -> {
+            writer.delete(keys);
+            ends.deleted(keys);
+        });
+        if (result instanceof Result.Ok<Message>(LeaseRevokeResponse _)) {
+            ends.ended(command, writer.keys().header().getRevision());
+        }
+        return result;
     }
 
     private Result<Message> alarm(AlarmRequest request) {

@@ -7,6 +7,7 @@ import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.mvcc.api.EventDetail;
+import io.muster.mvcc.api.LeaseEnds;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.Backend;
@@ -81,7 +82,7 @@ public final class MvccStore {
     /// @param time the entry's timestamp
     /// @param events what [Applied#revisions] must have
     public Applied apply(long raftIndex, Instant time, List<V3Command> commands, EntryRules rules, EventDetail events) {
-        return apply(raftIndex, time, commands, rules, events, 0, () -> {});
+        return apply(raftIndex, time, commands, rules, events, 0, LeaseEnds.NONE, () -> {});
     }
 
     /// Applies a log entry that begins with [#continueAt]. A crash leaves both or neither.
@@ -94,6 +95,7 @@ public final class MvccStore {
             EntryRules rules,
             EventDetail events,
             long leastRevision,
+            LeaseEnds ends,
             Runnable progress) {
         StoredState after = beginEntry();
         try {
@@ -103,7 +105,8 @@ public final class MvccStore {
                     new EntryChanges(EntryProgress.reporting(tables, progress), undo, maxUnwrittenBytes),
                     time,
                     rules,
-                    events);
+                    events,
+                    ends);
             List<Result<Message>> results = new ArrayList<>(commands.size());
             for (V3Command command : commands) {
                 results.add(entry.apply(command));

@@ -68,7 +68,11 @@ record AuditCommand(Invocation run) {
                     ExitCode.BAD_ARGUMENTS, "the input has no audit lines; name the files of --audit-log");
         }
         for (AuditSearch.Period period : search.periods()) {
-            note("Searched member " + period.member() + " from " + period.from() + " to " + period.to() + ".");
+            note("Searched member " + period.member() + " from " + period.from() + " to " + period.to() + "."
+                    + (period.hadEarlier() ? " The files lack its earlier lines." : "")
+                    + (period.removedLines() == 0
+                            ? ""
+                            : " They no longer have " + period.removedLines() + " lines of refused requests."));
         }
         // A name may have a colon too, as in Kubernetes' certificates.
         if (found == 0 && run.line().text(AuditVerb.USER).contains(":")) {

@@ -64,11 +64,17 @@ final class AuditTable {
         if (!line.error().isEmpty()) {
             what.add("error=" + word(line.error()));
         }
-        long revision = Math.max(line.revision(), line.index());
+        if (line.count() > 1) {
+            what.add("count=" + line.count());
+        }
+        if (!line.since().isEmpty()) {
+            what.add("since=" + time(line.since()));
+        }
+        long revision = line.position();
         page.add(List.of(
-                word(line.time().replaceFirst("(\\.\\d{3})\\d+", "$1")),
+                time(line.time()),
                 word(line.member()),
-                client(line),
+                client(line) + claim(line),
                 address(line),
                 String.join(
                         " ",
@@ -116,6 +122,14 @@ final class AuditTable {
         }
         return word(line.user())
                 + (line.certificate().isEmpty() ? "" : " (certificate " + word(line.certificate()) + ")");
+    }
+
+    private static String claim(AuditLine line) {
+        return line.claimedCertificate().isEmpty() ? "" : " (claims " + word(line.claimedCertificate()) + ")";
+    }
+
+    private static String time(String text) {
+        return word(text.replaceFirst("(\\.\\d{3})\\d+", "$1"));
     }
 
     private static String address(AuditLine line) {

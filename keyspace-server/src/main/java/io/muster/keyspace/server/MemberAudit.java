@@ -6,13 +6,17 @@ import io.muster.common.os.Reason;
 import io.muster.host.process.OffsetClock;
 import io.muster.host.process.StartFailure;
 import io.muster.keyspace.condition.ConditionList;
+import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.member.MemberStatus;
+import io.muster.member.replica.ApplyObserver;
 import io.muster.traffic.audit.Audit;
 import io.muster.traffic.audit.AuditFile;
 import io.muster.traffic.audit.AuditLog;
 import io.muster.traffic.audit.AuditSettings;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// The audit log of one run of a member, if it has one.
 record MemberAudit(Optional<AuditLog> log) {
@@ -39,6 +43,20 @@ record MemberAudit(Optional<AuditLog> log) {
 
     Audit audit() {
         return log.isPresent() ? log.get() : Audit.OFF;
+    }
+
+    ApplyObserver observer() {
+        return log.isPresent() ? new AppliedAudit(log.get()) : ApplyObserver.NONE;
+    }
+
+    /// Makes the log list the members. One without a name has never started.
+    void follow(MemberStatus member) {
+        log.ifPresent(open -> open.cluster()
+                .follow(
+                        () -> member.members().stream()
+                                .filter(each -> !each.name().isEmpty())
+                                .collect(Collectors.toMap(MemberInfo::id, MemberInfo::name)),
+                        member::history));
     }
 
     void reportTo(ConditionList conditions, MeterRegistry meters) {

@@ -15,6 +15,7 @@ import io.muster.member.peer.ListenFailure;
 import io.muster.member.peer.PeerPort;
 import io.muster.member.repair.RepairNeed;
 import io.muster.member.repair.RepairWait;
+import io.muster.member.replica.ApplyObserver;
 import io.muster.member.replica.Machine;
 import io.muster.member.replica.MemberSettings;
 import io.muster.member.replica.WrittenState;
@@ -137,6 +138,7 @@ record MemberLaunch(
                 forced,
                 OffsetClock.ofProcess(),
                 written,
-                config.addresses().namesOwnPeerUrls());
+                config.addresses().namesOwnPeerUrls(),
+                ApplyObserver.NONE);
     }
 }

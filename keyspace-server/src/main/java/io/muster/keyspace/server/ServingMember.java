@@ -104,10 +104,12 @@ record ServingMember(Member member, Optional<Services> services, MemberAudit aud
         // The peer port opens before the member exists.
         var v3Roots = new CompletableFuture<Supplier<Access>>();
         Member member = Member.startRepairable(
-                launch.settings(() -> v3Roots.getNow(() -> V3Roots.UNKNOWN).get(), audit.audit()),
+                launch.settings(() -> v3Roots.getNow(() -> V3Roots.UNKNOWN).get(), audit.audit())
+                        .observedBy(audit.observer()),
                 launch.machine(),
                 meters);
         v3Roots.complete(new V3Roots(member));
+        audit.follow(member);
         if (launch.forced()) {
             try {
                 StoredFile.clearAfterForce(config.dataDir());
@@ -132,7 +134,7 @@ record ServingMember(Member member, Optional<Services> services, MemberAudit aud
             member.repeat(() -> warnIfNeverReached(member), Duration.ofSeconds(15));
         }
         V3Policy policy = V3Guard.policy(config, origin, member, launch.mode());
-        V3Runtime v3 = new V3Runtime(member, config.v3(), policy, member.scheduler(), audit.audit(), meters);
+        V3Runtime v3 = new V3Runtime(member, config.v3(), policy, member.scheduler(), meters);
         Optional<AddressPublisher> publisher = AddressPublisher.of(config, member, tls.toPeers());
         Optional<BackupService.Running> backup = wantedBackup.map(
                 given -> given.service().start(member, origin, given.settings(), OffsetClock.ofProcess(), meters));

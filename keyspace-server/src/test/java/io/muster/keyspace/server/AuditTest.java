@@ -2,6 +2,7 @@ package io.muster.keyspace.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.testing.Eventually;
+import io.muster.traffic.audit.AuditQuery;
+import io.muster.traffic.audit.AuditReader;
+import io.muster.traffic.audit.AuditSearch;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -19,10 +23,14 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -143,11 +151,58 @@ class AuditTest {
                 "Maintenance/Alarm ok {action:DEACTIVATE,memberID:ff,alarm:NOSPACE}",
                 "Lease/LeaseGrant ok {lease:0000000000000011,ttl:600}",
                 "Lock/Lock ok [{action:put,key:l/11,lease:0000000000000011}]",
-                "Lease/LeaseRevoke ok {lease:0000000000000011}",
+                "Lease/LeaseRevoke ok [{action:delete,key:l/11,deleted:1}] {lease:0000000000000011}",
                 "Lease/LeaseGrant ok {lease:0000000000000012,ttl:2}",
                 "Lease/LeaseExpire ok {lease:0000000000000012}");
         assertEquals(4, lines().get(2).path("revision").asLong());
         assertEquals(6, lines().getLast().path("revision").asLong());
+    }
+
+    @Test
+    void aMemberNamesTheKeysOfLeasesAndTtlsThatEndElsewhere() throws Exception {
+        Place other = servers.place("other");
+        String cluster = SecureServers.initialCluster(place, other);
+        servers.start(other, cluster);
+        start(cluster);
+        place = other;
+        Eventually.await("v3", () -> v3("kv/range", "{'key':<a>}").contains("revision"));
+        v3("lease/grant", "{'ID':17,'TTL':600}");
+        for (int i = 0; i < 300; i += 100) {
+            String puts = IntStream.range(i, i + 100)
+                    .mapToObj(n -> "{'request_put':{'key':<l/%03d>,'lease':17}}".formatted(n))
+                    .collect(Collectors.joining(","));
+            v3("kv/txn", "{'success':[" + puts + "]}");
+        }
+        v3("lease/revoke", "{'ID':17}");
+        send("PUT", "/v2/keys/d/e/f?value=SECRET", "");
+        send("PUT", "/v2/keys/d?dir=true&prevExist=true&ttl=1", "");
+
+        Eventually.await("the lines", () -> lines().size() == 2);
+        List<JsonNode> lines = lines().stream()
+                .sorted(Comparator.comparing(line -> line.path("api").asText()))
+                .toList();
+        assertEquals(
+                "TTL/Expire ok [{action:delete,key:/d},{action:delete,key:/d/e},{action:delete,key:/d/e/f}]",
+                brief(lines.getFirst()));
+        assertEquals("l/255", lines.getLast().at("/keys/255/key").asText());
+        JsonNode rest = lines.getLast().at("/keys/256");
+        assertEquals(
+                "l/256 true 44", rest.path("key").asText() + " " + rest.path("inexact") + " " + rest.path("deleted"));
+
+        Eventually.await("the other member", () -> Files.readString(file).contains("\"name\":\"other\""));
+        assertTrue(gaps().contains("no file has the log of member other"), gaps());
+    }
+
+    @Test
+    void onlyARunWithoutTheLogIsAGap() throws Exception {
+        for (boolean logs : List.of(true, true, false, true)) {
+            assertEquals("", Files.exists(file) ? gaps() : "");
+            KeyspaceServer server = logs ? servers.start(place, "--audit-log=" + file) : servers.start(place);
+            Eventually.await("a write", () -> servers.put(place, "/a", "1") < 300);
+            server.close();
+        }
+
+        assertTrue(gaps().contains("it ran without --audit-log"), gaps());
     }
 
     @Test
@@ -229,7 +284,7 @@ class AuditTest {
         KeyspaceServer server = servers.start(place, "--audit-log=/dev/full");
         assertEquals(201, servers.put(place, "/a", "1"));
         Eventually.await(
-                "the metric", () -> send("GET", "/metrics", "").body().contains("muster_audit_lost_lines_total 2"));
+                "the metric", () -> send("GET", "/metrics", "").body().contains("muster_audit_lost_lines_total 3"));
         assertTrue(
                 server.warnings().stream().anyMatch(problem -> problem.check().equals("audit")));
     }
@@ -246,6 +301,15 @@ class AuditTest {
         Eventually.await("the lines", () -> lines().size() >= expected.length);
         List<String> found = lines().stream().map(AuditTest::brief).sorted().toList();
         assertEquals(String.join("\n", List.of(expected).stream().sorted().toList()), String.join("\n", found));
+    }
+
+    private String gaps() throws IOException {
+        List<String> warnings = new ArrayList<>();
+        try (var reader = new AuditReader("m", Files.newInputStream(file))) {
+            var query = new AuditQuery(null, "nobody", Instant.MIN, Instant.MAX, false);
+            assertNull(new AuditSearch(List.of(reader), query, warnings::add).next());
+        }
+        return String.join("\n", warnings);
     }
 
     private static String brief(JsonNode line) {

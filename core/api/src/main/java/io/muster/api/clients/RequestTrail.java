@@ -115,11 +115,15 @@ public final class RequestTrail {
     }
 
     /// Logs the request, unless it has a line.
-    public void end(boolean read, AuditResult result, String reason) {
+    ///
+    /// @param open whether it has passed no check of permissions, so that it counts as a change only with a user
+    public void end(boolean read, boolean open, AuditResult result, String reason) {
         if (!recorded) {
             // Without a submitted write, the key is unchanged for certain.
             boolean unchanged = result == AuditResult.UNKNOWN && (read || subject != null);
-            audit.record(event(read, subject).ended(sender(), unchanged ? AuditResult.FAILED : result, reason));
+            Sender from = sender();
+            AuditEvent event = event(read, subject).ended(from, unchanged ? AuditResult.FAILED : result, reason);
+            audit.record(open && from.user().isEmpty() ? event.withoutEffect() : event);
         }
     }
 

@@ -82,12 +82,7 @@ public final class KeysHandler implements AutoCloseable {
 
     /// Answers a request for one key, now or when it can be answered.
     public void serve(Key key, Exchange exchange) {
-        serve(key, asked -> asked, exchange);
-    }
-
-    /// Answers a request for one key if the gate admits it, else with the refusal of access.
-    public void serve(Key key, Gate gate, Exchange exchange) {
-        serve(keyspace, key, gate, exchange);
+        serveWritingTo(keyspace, key, exchange);
     }
 
     /// Answers a request for one key, and submits a write through the sender's own view of the keyspace.

@@ -47,7 +47,8 @@ final class BrowserSessions implements Doorkeeper {
     }
 
     /// @param lacksUsers whether the member is still receiving the users, and so cannot tell who is an administrator
-    BrowserSessions(Authenticator authenticator, V2Rights rights, V3Admission v3, long memberId, BooleanSupplier lacksUsers) {
+    BrowserSessions(
+            Authenticator authenticator, V2Rights rights, V3Admission v3, long memberId, BooleanSupplier lacksUsers) {
         this.v3 = v3;
         this.lacksUsers = lacksUsers;
         this.authenticator = authenticator;

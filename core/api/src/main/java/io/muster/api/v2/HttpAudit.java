@@ -13,6 +13,7 @@ import io.muster.common.admission.Route;
 import io.muster.http.server.Exchange;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.store.Survey;
+import io.muster.member.cluster.CertificateProtocol;
 import io.muster.traffic.Sender;
 import io.muster.traffic.audit.Audit;
 import io.muster.traffic.audit.AuditEvent;
@@ -139,7 +140,15 @@ public record HttpAudit(Audit audit, Supplier<Survey> keys) {
         if (route.body().format() == Body.Format.JSON) {
             describe(exchange.body(), trail);
         }
-        trail.end(read, result, status >= 400 ? "HTTP " + status : failure != null ? "the response was not sent" : "");
+        // Anybody can send these, such as a logout or a request that ends before its caller is identified.
+        boolean open = (route.audience() == Audience.ANYONE || route.audience() == Audience.ANYONE_IDENTIFIED)
+                && !(result == AuditResult.OK && route.path().equals(CertificateProtocol.RENEW));
+        boolean unproven = open || (result == AuditResult.UNKNOWN && exchange.caller() == null);
+        trail.end(
+                read,
+                unproven,
+                result,
+                status >= 400 ? "HTTP " + status : failure != null ? "the response was not sent" : "");
     }
 
     // Health checks, metrics and the polls of proxies would bury the reads of data.

@@ -5,17 +5,13 @@ import io.muster.api.Passwords;
 import io.muster.api.clients.Caller;
 import io.muster.api.clients.Callers;
 import io.muster.http.server.Exchange;
-import io.muster.http.tls.RequestCertificates;
-import io.muster.http.tls.Uncertified;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.access.Access;
-import io.muster.keyspace.access.Role;
 import io.muster.keyspace.access.User;
 import io.muster.member.MemberStores;
 import io.muster.mvcc.auth.AuthState;
 import io.muster.traffic.Sender;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -50,8 +46,7 @@ record V3Admission(MemberStores member, BooleanSupplier servesV3, Passwords pass
         Access v2 = member.access();
         Optional<User> user = caller.userIn(v2);
         // v2's root administers the cluster. Its other users keep all the memory of a cluster that has only v2 data.
-        if (user.filter(proven -> !hasV3Data || v2.isRoot(proven.name()))
-                .isPresent()) {
+        if (user.filter(proven -> !hasV3Data || v2.isRoot(proven.name())).isPresent()) {
             return member.keyspace();
         }
         if (hasV3Data && V3Users.areEnabled(member)) {
@@ -76,8 +71,8 @@ record V3Admission(MemberStores member, BooleanSupplier servesV3, Passwords pass
                             request.getHeaders().get(HttpHeader.AUTHORIZATION))
                     .flatMap(BasicCredentials::of)
                     .filter(given -> mayWrite(auth, given.name()));
-            return member.boundedKeyspace(
-                    () -> claim.map(given -> proves(port, auth, given, caller.sender())).orElse(REFUSED));
+            return member.boundedKeyspace(() -> claim.map(given -> proves(port, auth, given, caller.sender()))
+                    .orElse(REFUSED));
         }
 
         private boolean mayWrite(AuthState auth, String name) {

@@ -11,7 +11,6 @@ import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.condition.JobStatus;
 import io.muster.member.MemberView;
 import io.muster.member.v3.V3Settings;
-import io.muster.traffic.audit.Audit;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.SynchronousQueue;
@@ -50,7 +49,6 @@ final class RunningServices {
             V3Policy policy,
             Scheduler scheduler,
             MemoryPool memory,
-            Audit audit,
             MeterRegistry meters) {
         // After the shutdown, a late read runs in its caller, so that its client gets a response.
         readers = new ThreadPoolExecutor(
@@ -63,7 +61,7 @@ final class RunningServices {
                 (task, _) -> task.run());
         ReadLanes lanes = new ReadLanes(LANES, PAUSED_READS, readers);
         services = new MemberServices(
-                new V3Context(member, member.v3(), settings, scheduler, lanes, memory, audit, meters), policy);
+                new V3Context(member, member.v3(), settings, scheduler, lanes, memory, meters), policy);
         status = member.conditions().add(BackgroundJob.V3_SERVICES);
         ticks = scheduler.newLoop("v3 timers", fault -> LOG.error("the v3 timers have stopped", fault));
         ticks.repeat(this::tick, TICK);

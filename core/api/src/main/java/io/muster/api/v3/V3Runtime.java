@@ -8,7 +8,6 @@ import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.member.MemberView;
 import io.muster.member.v3.V3Settings;
-import io.muster.traffic.audit.Audit;
 import org.jspecify.annotations.Nullable;
 
 /// A member's v3 services with their threads. They start with the first v3 call, or once the member has v3 data, whose
@@ -18,7 +17,6 @@ public final class V3Runtime implements AutoCloseable {
     private final V3Settings settings;
     private final V3Policy policy;
     private final Scheduler scheduler;
-    private final Audit audit;
     private final MeterRegistry meters;
     private final MemoryPool memory = MemoryPool.ofProcess();
 
@@ -27,17 +25,11 @@ public final class V3Runtime implements AutoCloseable {
     private boolean closed;
 
     public V3Runtime(MemberView member, V3Settings settings, MeterRegistry meters) {
-        this(member, settings, V3Policy.DEFAULT, Scheduler.SYSTEM, Audit.OFF, meters);
+        this(member, settings, V3Policy.DEFAULT, Scheduler.SYSTEM, meters);
     }
 
     public V3Runtime(
-            MemberView member,
-            V3Settings settings,
-            V3Policy policy,
-            Scheduler scheduler,
-            Audit audit,
-            MeterRegistry meters) {
-        this.audit = audit;
+            MemberView member, V3Settings settings, V3Policy policy, Scheduler scheduler, MeterRegistry meters) {
         this.scheduler = scheduler;
         this.policy = policy;
         this.member = member;
@@ -57,7 +49,7 @@ public final class V3Runtime implements AutoCloseable {
     /// The first call loads many classes, so it must not be made on a thread that serves other clients.
     public synchronized V3Dispatcher dispatcher() {
         if (running == null) {
-            running = new RunningServices(member, settings, policy, scheduler, memory, audit, meters);
+            running = new RunningServices(member, settings, policy, scheduler, memory, meters);
             if (closed) {
                 running.close();
             }

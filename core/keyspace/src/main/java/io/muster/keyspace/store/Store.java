@@ -53,9 +53,19 @@ public final class Store {
             Access access,
             Optional<Instant> nextExpiry) {}
 
+    /// Hears of each key that expires, on the thread that applies entries.
+    public interface ExpiryListener {
+        /// Called after its removal.
+        ///
+        /// @param node what the key was, with all below it
+        /// @param index the index of its removal
+        void expired(Key key, Tree node, long index);
+    }
+
     private final WatchHub hub;
     private final StoreCounters tally = new StoreCounters();
     private volatile ExpiryQueue expiries = new ExpiryQueue();
+    private ExpiryListener expiryListener = (_, _, _) -> {};
     private volatile State state =
             new State(Tree.Directory.EMPTY_ROOT, 0, Instant.EPOCH, ClusterMembers.NONE, Access.NONE, Optional.empty());
     private volatile ClusterRecord cluster = ClusterRecord.INITIAL;
@@ -63,6 +73,11 @@ public final class Store {
     /// @param historySize the number of past indices that a watch can start from
     public Store(int historySize) {
         hub = new WatchHub(historySize);
+    }
+
+    /// Call before the first entry.
+    public void onExpiry(ExpiryListener listener) {
+        expiryListener = listener;
     }
 
     /// Applies an entry and returns the outcomes of its commands, in order. A time stamp older than the
@@ -284,7 +299,11 @@ public final class Store {
 
     private Outcome expire(Instant time) {
         for (Key due = expiries.firstDue(time); due != null; due = expiries.firstDue(time)) {
+            Lookup before = Lookup.find(state.root, due);
             settle(Action.EXPIRE, new DeleteCommands(state.root, state.index, time).expire(due));
+            if (before instanceof Lookup.Found(Tree node)) {
+                expiryListener.expired(due, node, state.index);
+            }
         }
         return done();
     }

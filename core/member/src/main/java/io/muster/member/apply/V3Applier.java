@@ -281,7 +281,11 @@ final class V3Applier {
         long start = setup.machine().scheduler().nanoTime();
         Applied applied;
         try {
-            applied = data.apply(entry, wantedEvents(), clock::progressed);
+            applied = data.apply(
+                    entry,
+                    wantedEvents(),
+                    setup.observers().apply(entry.index()).leaseEnds(),
+                    clock::progressed);
         } finally {
             clock.entryEnded();
         }

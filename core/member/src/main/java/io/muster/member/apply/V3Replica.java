@@ -12,6 +12,7 @@ import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.V3Mark;
 import io.muster.member.health.DigestLog;
+import io.muster.member.replica.ApplyObserver;
 import io.muster.member.replica.Machine;
 import io.muster.member.replica.ReplicatedKeyspace;
 import io.muster.member.v3.V3Entry;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,7 @@ public final class V3Replica {
     /// @param now the time by the v3 store's clock
     /// @param digests gets those of the v3 store
     /// @param damaged records damage that a read has found
+    /// @param observers the observer of an entry, by its Raft index
     /// @param inUse see [io.muster.member.MemberStores#v3InUse]
     public record Setup(
             long self,
@@ -65,6 +68,7 @@ public final class V3Replica {
             Supplier<Instant> now,
             DigestLog digests,
             Consumer<DamagedData> damaged,
+            LongFunction<ApplyObserver> observers,
             CompletableFuture<Void> inUse,
             MeterRegistry meters) {}
 

@@ -123,6 +123,7 @@ public record Examination(
         return Stream.of(
                         ClusterChecks.of(this).stream(),
                         machineIds.stream(),
+                        AuditCheck.of(this).stream(),
                         members.stream().flatMap(each -> MemberChecks.of(this, each).stream()),
                         SurvivalChecks.of(this).stream(),
                         HealingChecks.of(this).stream())

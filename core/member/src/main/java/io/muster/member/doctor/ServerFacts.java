@@ -58,6 +58,7 @@ public record ServerFacts(
                         member.latestVoters().stream().sorted().toList(),
                         member.healing().isPresent(),
                         member.conditions().has(BackgroundJob.HEARTBEAT),
-                        addresses));
+                        addresses),
+                member.audits());
     }
 }

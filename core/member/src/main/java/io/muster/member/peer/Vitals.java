@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param warnings its list of conditions, which may include errors
 /// @param secrets the fingerprints in its cluster secret file, in order; empty without one
 /// @param resilience null from releases up to 0.3.0
+/// @param audits whether it writes an audit log; null from releases up to 0.4.0
 public record Vitals(
         long clockMillis,
         List<Long> connected,
@@ -47,7 +48,8 @@ public record Vitals(
         int targetSize,
         List<Problem> warnings,
         List<String> secrets,
-        @Nullable Resilience resilience) {
+        @Nullable Resilience resilience,
+        @Nullable Boolean audits) {
     public Vitals {
         // Releases up to 0.3.0 send none.
         oneWay = Objects.requireNonNullElse(oneWay, List.of());

@@ -103,6 +103,11 @@ public final class WriteQueue {
         return write.outcome();
     }
 
+    /// The random number from which this process counts its batches.
+    public long firstNumber() {
+        return firstNumber;
+    }
+
     /// Whether this process has sent a batch with this number, which may have timed out since.
     public boolean hasSent(long number) {
         lock.lock();

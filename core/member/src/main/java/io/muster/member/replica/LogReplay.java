@@ -12,6 +12,7 @@ import io.muster.member.v3.V3Entry;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.EventDetail;
+import io.muster.mvcc.api.LeaseEnds;
 import java.io.IOException;
 import java.util.List;
 
@@ -44,6 +45,7 @@ public final class LogReplay {
                     entry.rules(),
                     EventDetail.NONE,
                     entry.leastRevision(),
+                    LeaseEnds.NONE,
                     () -> {});
             commands = commands.subList(count, commands.size());
         } while (!commands.isEmpty() && revision() < lastRevision);

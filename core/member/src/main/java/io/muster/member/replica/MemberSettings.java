@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param clock the source of the leader's time stamps
 /// @param written what this process has written into the data directory; null when it has written nothing
 /// @param namesPeers whether the operator has named the member's peer URLs, so that it moves to them
+/// @param observer writes the audit log, if there is one
 public record MemberSettings(
         Membership membership,
         DataSettings data,
@@ -20,7 +21,8 @@ public record MemberSettings(
         boolean forceNewCluster,
         InstantSource clock,
         @Nullable WrittenState written,
-        boolean namesPeers) {
+        boolean namesPeers,
+        ApplyObserver observer) {
     /// The settings of a member that was not prepared by this process.
     public MemberSettings(
             Membership membership,
@@ -29,11 +31,15 @@ public record MemberSettings(
             PeerPort peerPort,
             boolean forceNewCluster,
             InstantSource clock) {
-        this(membership, data, raft, peerPort, forceNewCluster, clock, null, false);
+        this(membership, data, raft, peerPort, forceNewCluster, clock, null, false, ApplyObserver.NONE);
     }
 
     /// The same settings, for a member that moves to its configured peer URLs.
     public MemberSettings withNamedPeers() {
-        return new MemberSettings(membership, data, raft, peerPort, forceNewCluster, clock, written, true);
+        return new MemberSettings(membership, data, raft, peerPort, forceNewCluster, clock, written, true, observer);
+    }
+
+    public MemberSettings observedBy(ApplyObserver other) {
+        return new MemberSettings(membership, data, raft, peerPort, forceNewCluster, clock, written, namesPeers, other);
     }
 }

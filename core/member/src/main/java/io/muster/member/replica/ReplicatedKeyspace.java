@@ -257,6 +257,11 @@ public final class ReplicatedKeyspace implements Keyspace {
         }
     }
 
+    /// See [WriteQueue#firstNumber].
+    public long firstBatch() {
+        return writes.firstNumber();
+    }
+
     /// See [WriteQueue#restartTimeouts].
     public void restartWriteTimeouts() {
         writes.restartTimeouts();

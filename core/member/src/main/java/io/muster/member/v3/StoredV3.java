@@ -3,6 +3,7 @@ package io.muster.member.v3;
 import io.muster.keyspace.wire.V3Dump;
 import io.muster.keyspace.wire.V3Mark;
 import io.muster.mvcc.api.EventDetail;
+import io.muster.mvcc.api.LeaseEnds;
 import io.muster.storage.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +20,7 @@ public final class StoredV3 implements AutoCloseable {
     }
 
     public void apply(V3Entry entry) {
-        data().apply(entry, EventDetail.NONE, () -> {});
+        data().apply(entry, EventDetail.NONE, LeaseEnds.NONE, () -> {});
     }
 
     /// The store after the log's last entry, until [#close].

@@ -16,6 +16,7 @@ import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.EventDetail;
+import io.muster.mvcc.api.LeaseEnds;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.BackendClosedException;
@@ -193,13 +194,20 @@ public final class V3Data implements AutoCloseable {
     ///
     /// @param progress runs now and then while a large entry advances
     /// @throws UnusableDataDir when the store is not at the previous entry
-    public Applied apply(V3Entry entry, EventDetail events, Runnable progress) {
+    public Applied apply(V3Entry entry, EventDetail events, LeaseEnds ends, Runnable progress) {
         if (has(entry)) {
             return NOTHING;
         }
         requireAt(entry.previous());
         return store.apply(
-                entry.index(), entry.time(), commands(entry), entry.rules(), events, entry.leastRevision(), progress);
+                entry.index(),
+                entry.time(),
+                commands(entry),
+                entry.rules(),
+                events,
+                entry.leastRevision(),
+                ends,
+                progress);
     }
 
     public static List<V3Command> commands(V3Entry entry) {

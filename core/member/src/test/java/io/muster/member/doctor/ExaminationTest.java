@@ -57,6 +57,9 @@ class ExaminationTest {
         List<String> secrets = List.of("old");
         List<Problem> warnings = List.of();
 
+        @Nullable
+        Boolean audits;
+
         Observed as(long id) {
             var vitals = new Vitals(
                     NOW + skew,
@@ -77,7 +80,8 @@ class ExaminationTest {
                     target,
                     warnings,
                     secrets,
-                    null);
+                    null,
+                    audits);
             return new Observed(
                     new MemberInfo(
                             id,
@@ -269,6 +273,22 @@ class ExaminationTest {
                 .remedy();
 
         assertEquals("repair or relieve the slow disk of member m2, member m3", remedy.split(";", -1)[0]);
+    }
+
+    @Test
+    void blamesAMemberWithoutAnAuditLogOnlyIfAnotherHasOne() {
+        assertEquals("", findings(third -> third.audits = false));
+        Report with = new Report();
+        with.audits = true;
+        Report without = new Report();
+        without.audits = false;
+        var members = List.of(with.as(1), new Report().as(2), without.as(3));
+
+        assertEquals(
+                List.of("audit-off 3"),
+                examine(true, INDEX, Divergence.NONE, Set.of(1L, 2L, 3L), members, 3, null).stream()
+                        .map(found -> found.check() + " " + found.member())
+                        .toList());
     }
 
     @Test

@@ -89,7 +89,8 @@ class PromiseTest {
                     0,
                     conditions,
                     List.of(),
-                    earlierRelease ? null : new Resilience(machine, counts, leader, voters, heals, staysOut, null));
+                    earlierRelease ? null : new Resilience(machine, counts, leader, voters, heals, staysOut, null),
+                    null);
             return new Observed(info(), true, CallingPeer.UNKNOWN, new MemberFigures("1", 9, 1, 1, "", vitals), 0, 0);
         }
     }

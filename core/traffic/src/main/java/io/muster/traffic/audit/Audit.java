@@ -21,6 +21,9 @@ public interface Audit {
     /// Whether permitted reads are wanted.
     boolean logsReads();
 
+    /// Announces a request to revoke a lease, so that its line gets the keys. The event must be recorded later.
+    default void expectRevocation(AuditEvent request, long lease) {}
+
     /// Takes an event that has its result. The caller must not change it afterwards.
     void record(AuditEvent event);
 }

@@ -17,20 +17,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.DateTimeException;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The file of an audit log, for one thread. It rotates, and follows its path when another program moves the file.
@@ -39,11 +29,6 @@ public final class AuditFile {
     private static final int FILES = 8;
     private static final long MAX_RESERVE_BYTES = 512 << 20;
 
-    // Not numbers, which belong to logrotate.
-    private static final DateTimeFormatter SUFFIX = DateTimeFormatter.ofPattern(
-                    "'.'uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
-            .withZone(ZoneOffset.UTC);
-    private static final String ROTATED = "\\.\\d{8}T\\d{6}\\.\\d{3}Z(\\.gz)?";
     private static final int TYPE_BITS = 0xf000;
     private static final int SOCKET = 0xc000;
 
@@ -60,6 +45,7 @@ public final class AuditFile {
     private final AuditSettings settings;
     private final Path path;
     private final InstantSource clock;
+    private final RotatedFiles rotated;
     // Never closed, because the process shares it.
     private final @Nullable FileChannel inherited;
 
@@ -68,11 +54,15 @@ public final class AuditFile {
     private @Nullable Object identity;
     private @Nullable FileStore dataDisk;
     private boolean torn;
+    private boolean preparing = true;
+    private long starts;
 
     AuditFile(AuditSettings settings, InstantSource clock) {
         this.settings = settings;
         this.path = settings.file().toAbsolutePath().normalize();
         this.clock = clock;
+        long share = settings.maxBytes() / FILES;
+        this.rotated = new RotatedFiles(settings.maxBytes() - share, share);
         FileDescriptor descriptor = INHERITED.get(path.toString());
         this.inherited = descriptor == null ? null : new FileOutputStream(descriptor).getChannel();
     }
@@ -106,6 +96,11 @@ public final class AuditFile {
     /// The size at which a file is rotated.
     long maxFileBytes() {
         return settings.maxBytes() / FILES;
+    }
+
+    /// How often lines have gone to an empty file.
+    long starts() {
+        return starts;
     }
 
     /// Appends whole lines. After a failure, the buffer's position is the number of bytes that were written.
@@ -142,9 +137,13 @@ public final class AuditFile {
         }
         FileChannel out = channel != null ? channel : open();
         if (regular && out.size() > 0 && out.size() + bytes > maxFileBytes()) {
-            rotate();
+            close();
+            rotated.add(path.toRealPath(), clock.instant());
             out = open();
+        } else if (regular && preparing && out.size() > maxFileBytes() / 2) {
+            preparing = rotated.prepare(path.toRealPath());
         }
+        starts += regular && out.size() == 0 ? 1 : 0;
         if (dataDisk != null) {
             long reserve = settings.minFreeBytes() + Math.min(MAX_RESERVE_BYTES, dataDisk.getTotalSpace() / 10);
             if (dataDisk.getUsableSpace() < reserve) {
@@ -199,43 +198,6 @@ public final class AuditFile {
             return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
         } catch (NoSuchFileException _) {
             return null;
-        }
-    }
-
-    private void rotate() throws IOException {
-        close();
-        Path real = path.toRealPath();
-        Pattern own = Pattern.compile(Pattern.quote(String.valueOf(real.getFileName())) + ROTATED);
-        List<Path> newestFirst;
-        try (Stream<Path> files = Files.list(directory(real))) {
-            newestFirst = files.filter(file ->
-                            own.matcher(String.valueOf(file.getFileName())).matches())
-                    .sorted(Comparator.reverseOrder())
-                    .toList();
-        }
-        // The names decide which files are deleted, so they must ascend even if the clock has been set back.
-        Instant time = clock.instant().truncatedTo(ChronoUnit.MILLIS);
-        if (!newestFirst.isEmpty()) {
-            String suffix =
-                    newestFirst.getFirst().toString().substring(real.toString().length());
-            Instant newest = rotatedAt(suffix);
-            time = time.isAfter(newest) ? time : newest.plusMillis(1);
-        }
-        long total = maxFileBytes() + Files.size(real);
-        Files.move(real, Path.of(real + SUFFIX.format(time)));
-        for (Path file : newestFirst) {
-            total += file.toFile().length();
-            if (total > settings.maxBytes()) {
-                Files.deleteIfExists(file);
-            }
-        }
-    }
-
-    private static Instant rotatedAt(String suffix) {
-        try {
-            return SUFFIX.parse(suffix.replace(".gz", ""), Instant::from);
-        } catch (DateTimeException _) {
-            return Instant.EPOCH;
         }
     }
 

@@ -11,13 +11,15 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A member's audit log: a bounded queue, and the thread that writes it. Lines that do not fit into the queue or
-/// cannot be written are counted, and a line reports their number as soon as possible.
+/// cannot be written are counted, and a line reports their number as soon as possible. Requests without effect
+/// take no room in the queue: [RefusalCounts] bounds their lines.
 public final class AuditLog implements Audit, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
     private static final int QUEUE_BYTES = 12 << 20;
@@ -26,7 +28,7 @@ public final class AuditLog implements Audit, AutoCloseable {
     // Lines gather for this long, so that the thread is not woken for each.
     private static final Duration GATHERING = Duration.ofMillis(10);
     private static final Duration FAILURE_PAUSE = Duration.ofMillis(200);
-    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration IDLE = Duration.ofMillis(500);
     private static final Duration HUNG = Duration.ofSeconds(5);
     private static final Duration LOSS_REPORTED = Duration.ofHours(1);
 
@@ -38,6 +40,10 @@ public final class AuditLog implements Audit, AutoCloseable {
     private final InstantSource clock;
     private final AuditFile file;
     private final Thread writer;
+    private final String run = Long.toHexString(new SplittableRandom().nextLong());
+    private final RefusalCounts refusals = new RefusalCounts();
+    private final RevocationLines revocations = new RevocationLines();
+    private final ClusterLines cluster;
 
     // Guarded by this.
     private List<Queued> queue = new ArrayList<>();
@@ -52,6 +58,9 @@ public final class AuditLog implements Audit, AutoCloseable {
     private final AtomicLong written = new AtomicLong();
     private volatile @Nullable String failure;
     private volatile @Nullable Instant writingSince;
+    private long counted;
+    private long membersListedIn;
+    private boolean fileHasLastingLines;
 
     private AuditLog(AuditSettings settings, String member, long memberId, InstantSource clock) {
         this.settings = settings;
@@ -59,6 +68,7 @@ public final class AuditLog implements Audit, AutoCloseable {
         this.memberId = Long.toHexString(memberId);
         this.clock = clock;
         this.file = new AuditFile(settings, clock);
+        this.cluster = new ClusterLines(memberId, clock.instant(), this);
         this.writer = Thread.ofPlatform().name("audit log").daemon().unstarted(this::run);
     }
 
@@ -75,26 +85,46 @@ public final class AuditLog implements Audit, AutoCloseable {
         return settings.reads();
     }
 
+    public ClusterLines cluster() {
+        return cluster;
+    }
+
+    @Override
+    public void expectRevocation(AuditEvent request, long lease) {
+        revocations.expect(request.revokes(lease));
+    }
+
     @Override
     public void record(AuditEvent event) {
-        boolean denied = event.result() == AuditResult.DENIED;
-        if (event.isRead() && !denied && !settings.reads()) {
+        if (event.revokedLease().isEmpty()) {
+            admit(event);
+        } else {
+            revocations.pass(event, this::admit);
+        }
+    }
+
+    private void admit(AuditEvent event) {
+        if (event.isRead() && event.result() != AuditResult.DENIED && !settings.reads()) {
             return;
         }
-        int bytes = event.bytes();
-        // A flood of reads or denied requests must leave room for changes.
-        int room = event.isRead() || denied ? QUEUE_BYTES / 2 : QUEUE_BYTES;
-        synchronized (this) {
-            Instant now = now();
-            if (closed || queuedBytes + bytes > room) {
-                lose(1, now, now);
-                return;
-            }
-            queuedBytes += bytes;
-            queue.add(new Queued(now, event, bytes));
-            if (queue.size() == 1) {
-                notifyAll();
-            }
+        if (!event.hadNoEffect()) {
+            // A flood of reads must leave room for changes.
+            enqueue(event, event.bytes(), event.isRead() ? QUEUE_BYTES / 2 : QUEUE_BYTES);
+        } else if (!refusals.counts(event, now())) {
+            enqueue(AuditEvent.counting(event.kind(), null).count(event), 0, QUEUE_BYTES);
+        }
+    }
+
+    private synchronized void enqueue(AuditEvent event, int bytes, int room) {
+        Instant now = now();
+        if (closed || queuedBytes + bytes > room) {
+            lose(1, now, now);
+            return;
+        }
+        queuedBytes += bytes;
+        queue.add(new Queued(now, event, bytes));
+        if (queue.size() == 1) {
+            notifyAll();
         }
     }
 
@@ -129,7 +159,6 @@ public final class AuditLog implements Audit, AutoCloseable {
     @Override
     public void close() {
         synchronized (this) {
-            record(new AuditEvent("", AuditLine.STOP, false));
             closed = true;
             notifyAll();
         }
@@ -169,14 +198,14 @@ public final class AuditLog implements Audit, AutoCloseable {
     private void run() {
         try {
             for (boolean last = false; !last; ) {
-                List<Queued> batch;
-                synchronized (this) {
-                    awaitWork();
-                    batch = queue;
-                    queue = new ArrayList<>();
-                    last = closed;
-                }
+                last = awaitWork();
+                // Each file lists the members, unless it has only lines that may be removed.
+                List<AuditEvent> members =
+                        cluster.members(failure == null && fileHasLastingLines && membersListedIn != file.starts());
+                List<Queued> batch = take(members, last);
+                long starts = file.starts();
                 write(batch);
+                membersListedIn = members.isEmpty() ? membersListedIn : failure == null ? starts : -1;
                 long bytes = batch.stream().mapToLong(Queued::bytes).sum();
                 synchronized (this) {
                     queuedBytes -= bytes;
@@ -192,12 +221,26 @@ public final class AuditLog implements Audit, AutoCloseable {
         }
     }
 
-    private synchronized void awaitWork() throws InterruptedException {
-        while (queue.isEmpty() && !closed) {
-            wait(unmarked > 0 ? RETRY.toMillis() : 0);
-            if (unmarked > 0) {
-                return;
-            }
+    /// True once the log is closed. Counts, losses and members need a look without new lines too.
+    @SuppressWarnings("WaitNotInLoop")
+    private synchronized boolean awaitWork() throws InterruptedException {
+        if (queue.isEmpty() && !closed) {
+            wait(IDLE.toMillis());
+        }
+        return closed;
+    }
+
+    private List<Queued> take(List<AuditEvent> members, boolean last) {
+        List<AuditEvent> own = new ArrayList<>(members);
+        own.addAll(refusals.takeDue(now(), last));
+        if (last) {
+            own.add(cluster.stop());
+        }
+        synchronized (this) {
+            List<Queued> batch = queue;
+            queue = new ArrayList<>();
+            own.forEach(event -> batch.add(new Queued(now(), event, 0)));
+            return batch;
         }
     }
 
@@ -239,16 +282,20 @@ public final class AuditLog implements Audit, AutoCloseable {
     private int writeChunk(List<Queued> lines) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         long limit = Math.min(CHUNK_BYTES, file.maxFileBytes() / 4);
+        var source = new AuditEvent.Source(member, memberId, run, cluster.history());
         int count = 0;
+        long withCount = counted;
         while (count < lines.size() && text.size() < limit) {
             Queued next = lines.get(count++);
-            text.writeBytes(AuditJson.write(next.event().line(next.time(), member, memberId, written.get() + count)));
+            withCount += next.event().isCounted() ? 1 : 0;
+            text.writeBytes(AuditJson.write(next.event().line(next.time(), source, written.get() + count, withCount)));
             text.write('\n');
         }
         if (count == 0) {
             return 0;
         }
         ByteBuffer bytes = ByteBuffer.wrap(text.toByteArray());
+        long starts = file.starts();
         writingSince = now();
         try {
             file.append(bytes);
@@ -268,6 +315,12 @@ public final class AuditLog implements Audit, AutoCloseable {
         } finally {
             writingSince = null;
         }
+        long removable = lines.stream()
+                .limit(count)
+                .filter(line -> line.event().isCounted())
+                .count();
+        counted += removable;
+        fileHasLastingLines = removable < count || (fileHasLastingLines && starts == file.starts());
         written.addAndGet(count);
         return count;
     }

@@ -17,7 +17,7 @@ public final class AuditReader implements Closeable {
     private static final int LINE_BYTES = 1 << 20;
 
     /// A line with its parsed time.
-    record Timed(Instant time, AuditLine line, AuditReader source) {}
+    record Timed(Instant time, AuditLine line, int bytes, AuditReader source) {}
 
     private final String name;
     private final InputStream in;
@@ -26,7 +26,7 @@ public final class AuditReader implements Closeable {
     private int limit;
     private long skipped;
     private long newer;
-    private Instant last = Instant.MIN;
+    private @Nullable Timed last;
     private boolean unordered;
 
     /// @param name stands for the file in messages
@@ -46,7 +46,7 @@ public final class AuditReader implements Closeable {
             for (byte[] text = readLine(); text != null; text = readLine()) {
                 Timed line = text.length == 0 ? null : parse(text);
                 if (line != null) {
-                    checkOrder(line.time(), warnings);
+                    checkOrder(line, warnings);
                     return line;
                 }
             }
@@ -67,13 +67,16 @@ public final class AuditReader implements Closeable {
         in.close();
     }
 
-    private void checkOrder(Instant time, Consumer<String> warnings) {
-        if (!unordered && last.getEpochSecond() > time.getEpochSecond() + 1) {
+    private void checkOrder(Timed next, Consumer<String> warnings) {
+        if (!unordered
+                && last != null
+                && last.time.getEpochSecond() > next.time.getEpochSecond() + 1
+                && !(last.line.isOfRun(next.line) && last.line.sequence() < next.line.sequence())) {
             unordered = true;
-            warnings.accept("the time in " + name + " goes back from " + last + " to " + time
-                    + ", so the order, gaps and ends of leases may be wrong; name joined files separately");
+            warnings.accept("the time in " + name + " goes back from " + last.time + " to " + next.time
+                    + ", so the order and gaps may be wrong; name joined files separately");
         }
-        last = time;
+        last = next;
     }
 
     private @Nullable Timed parse(byte[] text) {
@@ -87,7 +90,10 @@ public final class AuditReader implements Closeable {
                 for (AuditLine.Keys keys : line.keys()) {
                     var _ = keys.use();
                 }
-                return new Timed(Instant.parse(line.time()), line, this);
+                if (!line.since().isEmpty()) {
+                    var _ = Instant.parse(line.since());
+                }
+                return new Timed(Instant.parse(line.time()), line, text.length, this);
             }
         } catch (IOException | DateTimeException | IllegalArgumentException _) {
             // Counted below.

@@ -50,10 +50,12 @@ public record KeyUse(
     }
 
     boolean concerns(KeyInterval wanted) {
-        if (keys.overlaps(wanted)) {
-            return true;
-        }
+        return keys.overlaps(wanted) || (recursive && below().overlaps(wanted));
+    }
+
+    /// The keys in the v2 directory of this name.
+    KeyInterval below() {
         String directory = keys.start().equals("/") ? "" : keys.start();
-        return recursive && new KeyInterval(directory + "/", directory + "0").overlaps(wanted);
+        return new KeyInterval(directory + "/", directory + "0");
     }
 }

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.etcd.ClusterSecret;
+import io.muster.common.secret.CertifiedClient;
+import io.muster.common.secret.SecretRing;
 import io.muster.testing.Eventually;
 import io.muster.testing.TestJvm;
 import io.muster.traffic.Sender;
@@ -17,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -219,6 +224,132 @@ class AuditLogTest {
         assertEquals(List.of(), find(AuditQuery.Keys.ofKey("/other")));
     }
 
+    @Test
+    void repeatedDenialsAreCountedInOneLine() throws IOException {
+        Instant now = Instant.now();
+        var time = new AtomicReference<>(now);
+        try (AuditLog log = AuditLog.start(
+                new AuditSettings(file(), false, 1 << 20, root.resolve("elsewhere"), 0), "m", 1, time::get)) {
+            IntStream.range(0, 1000).forEach(i -> log.record(denied("/" + i, Sender.anonymous("10.0.0.2"))));
+            Eventually.await("the first", () -> log.writtenLines() == 2);
+            time.set(now.plusSeconds(2));
+            Eventually.await("the count", () -> log.writtenLines() == 3);
+        }
+
+        assertEquals(List.of(1L, 999L), lines("").stream().map(AuditLine::count).toList());
+        assertTrue(find(AuditQuery.Keys.ofKey("/500")).getFirst().inexact());
+    }
+
+    @Test
+    void aVariedFloodTakesNoRoomInTheQueueAndIsCountedInFull() throws Exception {
+        assertEquals(0, new ProcessBuilder("mkfifo", file().toString()).start().waitFor());
+        var text = new FutureTask<>(() -> Files.readAllBytes(file()));
+        int all = 30_000;
+        AuditLog log = start();
+        try (log) {
+            for (int i = 0; i < all; i++) {
+                var sender = new Sender("", "", List.of(), "10.0.1." + i % 200, "", "10." + i, null);
+                log.record(new AuditEvent("v2", "PUT /" + i, false)
+                        .detail(AuditEvent.CLAIMED_USER, "u" + i)
+                        .ended(sender, i % 2 == 0 ? AuditResult.DENIED : AuditResult.FAILED, ""));
+            }
+            log.record(put("/change"));
+            Thread.startVirtualThread(text);
+            Eventually.await("the reader", () -> log.writtenLines() > 0);
+        }
+        Files.delete(file());
+        Files.write(file(), text.get());
+
+        assertEquals(0, log.lostLines());
+        assertEquals(List.of("/change"), keys("/"));
+        assertEquals(all, lines("").stream().mapToLong(AuditLine::count).sum());
+        assertTrue(log.writtenLines() < 1000, "lines: " + log.writtenLines());
+    }
+
+    @Test
+    void denialsDisplaceOnlyDenialsAndLeaveNoGap() throws IOException {
+        List<String> changes = new ArrayList<>();
+        try (AuditLog log = start(64 << 10, 0)) {
+            for (int round = 0; round < 5; round++) {
+                changes.add("/change/" + round);
+                log.record(put(changes.getLast()));
+                for (int i = 0; i < 50; i++) {
+                    log.record(denied("/" + "k".repeat(900), Sender.anonymous("10.0." + round + "." + i)));
+                }
+            }
+        }
+
+        assertTrue(files().stream().mapToLong(file -> file.toFile().length()).sum() <= 64 << 10);
+        assertEquals(changes, keys("/change/"));
+        assertEquals(List.of(), warnings);
+        assertEquals("10.0.4.49", lines("").getLast().address());
+
+        Files.delete(files().stream().sorted().skip(2).findFirst().orElseThrow());
+        assertEquals(4, keys("/change/").size());
+        assertWarning("lines of member m are missing");
+    }
+
+    @Test
+    void aRevocationHasOneLineWithItsSenderAndItsKeys() throws IOException {
+        try (AuditLog log = start()) {
+            for (AuditResult result : List.of(AuditResult.OK, AuditResult.UNKNOWN)) {
+                long lease = result == AuditResult.OK ? 1 : 2;
+                AuditEvent request = new AuditEvent("v3", AuditLine.LEASE_REVOCATION, false);
+                log.expectRevocation(request, lease);
+                log.record(AuditEvent.applied("v3", AuditLine.LEASE_REVOCATION)
+                        .revokes(lease)
+                        .revision(lease)
+                        .add(new KeyUse(KeyUse.DELETE, KeyInterval.ofKey("/" + lease))));
+                log.record(
+                        request.revision(result == AuditResult.OK ? lease : 0).ended(ALICE, result, ""));
+            }
+        }
+
+        assertEquals(5, Files.readAllLines(file()).size());
+        assertEquals(List.of("/1", "/2"), keys("/"));
+        assertEquals(
+                List.of("alice", "", "alice"),
+                lines("").stream().map(AuditLine::user).toList());
+    }
+
+    @Test
+    void aLineIdentifiesTheCertificateAndKeepsAClaimApart() throws IOException {
+        SecretRing ring = new SecretRing(List.of(ClusterSecret.generate(new SecureRandom())));
+        List<X509Certificate> both = Stream.of("edge", "billing")
+                .map(name -> ring.issue(new CertifiedClient.User(name, 0), Instant.now(), Duration.ofDays(1))
+                        .certificate())
+                .toList();
+        var claim = new Sender.Claim("billing", both.subList(1, 2), true);
+        try (AuditLog log = start()) {
+            log.record(put("/a")
+                    .ended(new Sender("", "edge", both.subList(0, 1), "::1", "", "", claim), AuditResult.OK, ""));
+            log.record(put("/other"));
+        }
+
+        assertEquals(lines("edge"), lines("billing"));
+        AuditLine line = lines("billing").getLast();
+        String issuer = both.getFirst().getIssuerX500Principal().getName();
+        assertEquals(
+                List.of("edge", issuer, both.getFirst().getSerialNumber().toString(16)),
+                List.of(line.certificate(), line.issuer(), line.serial()));
+        assertEquals(
+                List.of("billing", issuer, both.getLast().getSerialNumber().toString(16)),
+                List.of(line.claimedCertificate(), line.claimedIssuer(), line.claimedSerial()));
+    }
+
+    private static AuditEvent denied(String key, Sender sender) {
+        return put(key).ended(sender, AuditResult.DENIED, "");
+    }
+
+    private List<AuditLine> lines(String user) throws IOException {
+        var search = new AuditSearch(readers(), new AuditQuery(null, user, Instant.MIN, Instant.MAX, false), _ -> {});
+        List<AuditLine> found = new ArrayList<>();
+        for (var match = search.next(); match != null; match = search.next()) {
+            found.add(match.line());
+        }
+        return found;
+    }
+
     private Path file() {
         return root.resolve("audit.log");
     }
@@ -259,11 +390,15 @@ class AuditLogTest {
     }
 
     private List<AuditLine.Keys> find(AuditQuery.Keys keys) throws IOException {
+        return search(readers(), keys);
+    }
+
+    private List<AuditReader> readers() throws IOException {
         List<AuditReader> readers = new ArrayList<>();
         for (Path file : files()) {
             readers.add(new AuditReader(file.toString(), new ByteArrayInputStream(Files.readAllBytes(file))));
         }
-        return search(readers, keys);
+        return readers;
     }
 
     private List<AuditLine.Keys> search(List<AuditReader> readers, AuditQuery.Keys keys) {

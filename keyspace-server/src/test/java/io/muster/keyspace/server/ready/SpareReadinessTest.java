@@ -234,7 +234,8 @@ class SpareReadinessTest {
                     targetSize,
                     List.of(),
                     List.of(),
-                    release == Release.CURRENT ? resilience : null);
+                    release == Release.CURRENT ? resilience : null,
+                    null);
         }
     }
 }

@@ -22,7 +22,6 @@ import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.auth.AuthState;
 import io.muster.mvcc.backend.BackendClosedException;
 import io.muster.mvcc.backend.DamagedStoreException;
-import io.muster.traffic.audit.Audit;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -41,7 +40,6 @@ public record V3Context(
         Scheduler scheduler,
         Readers readers,
         MemoryPool memory,
-        Audit audit,
         MeterRegistry meters)
         implements PartReader {
     private static final Logger LOG = LoggerFactory.getLogger(V3Context.class);
@@ -58,7 +56,7 @@ public record V3Context(
     public static final V3Error STORE_CLOSED =
             new V3Error(V3Error.Code.UNAVAILABLE, "the member is stopping or installing a snapshot; try again");
 
-    /// With a memory pool of its own, and no audit log.
+    /// With a memory pool of its own.
     public V3Context(
             MemberView member,
             V3Log log,
@@ -66,7 +64,7 @@ public record V3Context(
             Scheduler scheduler,
             Readers readers,
             MeterRegistry meters) {
-        this(member, log, settings, scheduler, readers, MemoryPool.ofProcess(), Audit.OFF, meters);
+        this(member, log, settings, scheduler, readers, MemoryPool.ofProcess(), meters);
     }
 
     /// Logs a fault of this program, and returns the error for the client.

@@ -10,14 +10,10 @@ import io.muster.grpc.log.LeaseTimeLeft;
 import io.muster.grpc.log.StoredLease;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.AlarmType;
-import io.muster.grpc.v3.LeaseRevokeResponse;
 import io.muster.keyspace.condition.BackgroundJob;
 import io.muster.keyspace.condition.JobStatus;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
-import io.muster.traffic.audit.AuditEvent;
-import io.muster.traffic.audit.AuditLine;
-import io.muster.traffic.audit.AuditResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -136,9 +132,6 @@ final class LeaseExpiry {
 
     private CompletableFuture<Void> report(LeaseTimeLeft report) {
         return propose(report).thenAccept(result -> {
-            if (report.getRemainingTtl() == 0) {
-                audit(report.getId(), result);
-            }
             if (!isApplied(result)) {
                 writesFail = true;
             } else if (!result.equals(V3Error.CORRUPT.result())
@@ -147,20 +140,6 @@ final class LeaseExpiry {
                 expired.increment(result instanceof Result.Ok ? 1 : 0);
             }
         });
-    }
-
-    // No client's request explains why the lease's keys are gone.
-    private void audit(long lease, Result<Message> result) {
-        if (result instanceof Result.Ok || !isApplied(result)) {
-            AuditEvent event = new AuditEvent("v3", AuditLine.LEASE_EXPIRY, false)
-                    .detail(AuditEvent.LEASE, AuditEvent.leaseId(lease));
-            if (result instanceof Result.Ok<Message>(LeaseRevokeResponse revoked)) {
-                event.revision(revoked.getHeader().getRevision());
-            }
-            context.audit()
-                    .record(event.ended(
-                            AuditEvent.MEMBER, result instanceof Result.Ok ? AuditResult.OK : AuditResult.UNKNOWN, ""));
-        }
     }
 
     // While writes fail, for example on a full disk, keepalives fail too. No lease has ID 0.

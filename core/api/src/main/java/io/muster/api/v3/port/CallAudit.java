@@ -5,6 +5,7 @@ import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Reply;
 import io.muster.grpc.v3.AlarmRequest;
 import io.muster.grpc.v3.AuthenticateRequest;
+import io.muster.grpc.v3.LeaseRevokeRequest;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.WatchRequest;
 import io.muster.grpc.v3.WatchResponse;
@@ -61,6 +62,10 @@ record CallAudit(Audit audit) {
             V3Error.AUTH_OLD_REVISION.text(),
             "against gateway will be ignored and not used as expected");
 
+    // A member refuses anybody's calls with these, before it has proposed anything.
+    private static final List<String> UNSERVED =
+            List.of(V3Error.NO_LEADER.text(), V3Error.NOT_FOR_LEARNER.text(), V3Error.NOT_CAPABLE.text());
+
     /// Makes a call, and logs its outcome, which also arrives if the client has gone.
     <A extends Message> CompletableFuture<Result<V3Reply<A>>> call(
             V3Method<?, A> method,
@@ -74,6 +79,9 @@ record CallAudit(Audit audit) {
         AuditEvent event = new AuditEvent("v3", name, isRead(name, request));
         // A call may wait for long, and must not hold its value meanwhile.
         Message kept = CallDescriptions.withoutValue(request);
+        if (request instanceof LeaseRevokeRequest revoke) {
+            audit.expectRevocation(event, revoke.getID());
+        }
         return call.get().thenApply(outcome -> {
             try {
                 finish(name, kept, outcome, event, client.sender());
@@ -89,6 +97,9 @@ record CallAudit(Audit audit) {
     private <A extends Message> void finish(
             String name, Message request, Result<V3Reply<A>> outcome, AuditEvent event, Sender sender) {
         V3Error error = outcome instanceof Result.Failed<V3Reply<A>> failed ? failed.error() : null;
+        if (error != null && request instanceof AuthenticateRequest) {
+            event.withoutEffect();
+        }
         if (isWanted(name, event, error)) {
             CallDescriptions.describe(
                     request,
@@ -169,7 +180,8 @@ record CallAudit(Audit audit) {
             AuditEvent event = forgotten > 0 ? new AuditEvent("v3", name, read) : pending.poll();
             forgotten = Math.max(0, forgotten - 1);
             if (event != null && isWanted(name, event, error)) {
-                record(event, client.sender(), error);
+                // No stream changes anything.
+                record(error == null ? event : event.withoutEffect(), client.sender(), error);
             }
         }
     }
@@ -186,6 +198,9 @@ record CallAudit(Audit audit) {
         }
         int own = error.text().indexOf("etcdserver: ");
         String reason = own >= 0 ? error.text().substring(own) : error.code().name();
+        if (UNSERVED.stream().anyMatch(reason::startsWith)) {
+            event.withoutEffect();
+        }
         audit.record(event.ended(sender, result(error, event.isRead()), reason));
     }
 
