@@ -54,8 +54,7 @@ public final class ClusterLines {
 
     /// Notes the member's start.
     ///
-    /// @param raftIndex the end of the member's Raft log; 0 if anything but a run of the member may have extended
-    // it
+    /// @param raftIndex the end of the member's Raft log; 0 if the start itself has written to it
     /// @param batch the number of its first batch
     public void opened(long raftIndex, long batch) {
         firstIndex = raftIndex;
