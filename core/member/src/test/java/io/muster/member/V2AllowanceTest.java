@@ -13,6 +13,7 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.Outcome;
+import io.muster.member.health.V2Allowance;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +44,7 @@ class V2AllowanceTest {
 
             Failure refused = assertInstanceOf(Failure.class, await(bounded.submit(set("/a", "1", null))));
             assertTrue(refused.cause().contains("they may fill 10 MB"), refused.cause());
+            assertTrue(V2Allowance.hasRefused(refused));
             assertInstanceOf(
                     Failure.class, await(bounded.submit(new Command.Set(Key.of("/d"), true, "", null, false))));
             assertInstanceOf(Failure.class, await(bounded.submit(refresh("/big/0"))));
@@ -68,12 +70,21 @@ class V2AllowanceTest {
     @Test
     void writersOnAllMembersStopAtTheLimitOfTheSmallestHeap() {
         try (TestCluster cluster = TestCluster.startWithHeaps(root, 3, id -> id == 3 ? HEAP_BYTES : 1L << 30)) {
-            // A member's first response is slow.
+            // A poll for the heaps may time out, so both members first show that they know the limit. Directories
+            // leave next to nothing in the history.
+            for (int i = 0; i < 130; i++) {
+                assertInstanceOf(Event.class, cluster.set(1, "/old/" + i + "/d".repeat(500), ""));
+            }
             for (long id : List.of(1L, 2L)) {
                 TestCluster.eventually(
-                        "the figures",
-                        () -> await(cluster.member(id).figures(cluster.info(3))).isPresent());
+                        "the limit",
+                        () -> await(bounded(cluster, id).submit(set("/old/probe", "", null))) instanceof Failure failure
+                                && V2Allowance.hasRefused(failure));
             }
+            for (long id : List.of(1L, 2L)) {
+                await(bounded(cluster, id).submit(new Command.Delete(Key.of("/old"), true, true)));
+            }
+
             List<CompletableFuture<Outcome>> writes = IntStream.range(0, 60)
                     .mapToObj(i -> bounded(cluster, 1 + i % 2).submit(set("/" + i, MEGABYTE, null)))
                     .toList();

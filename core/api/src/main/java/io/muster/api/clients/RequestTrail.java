@@ -9,6 +9,7 @@ import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.store.Survey;
+import io.muster.member.health.V2Allowance;
 import io.muster.traffic.Sender;
 import io.muster.traffic.audit.Audit;
 import io.muster.traffic.audit.AuditEvent;
@@ -133,6 +134,8 @@ public final class RequestTrail {
         audit.record(
                 switch (outcome) {
                     case Event done -> event.index(done.index()).ended(from, AuditResult.OK, "");
+                    case Failure failure
+                    when V2Allowance.hasRefused(failure) -> event.ended(from, AuditResult.DENIED, "v2 is full");
                     case Failure failure
                     when failure.code() == ErrorCode.RAFT_INTERNAL ->
                         event.ended(from, AuditResult.UNKNOWN, failure.cause());

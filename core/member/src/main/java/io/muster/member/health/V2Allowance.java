@@ -33,6 +33,8 @@ public final class V2Allowance {
     // this part of the limit, and deleting keys makes room.
     private static final int FREE_HISTORY_PART = 4;
 
+    private static final String REFUSAL = "no memory left for clients that v3 would refuse";
+
     private record Write(
             KeyCommand command,
             long bytes,
@@ -53,6 +55,11 @@ public final class V2Allowance {
         this.keyspace = keyspace;
         this.store = store;
         this.heap = heap;
+    }
+
+    /// Whether a write was refused here, and so has certainly had no effect.
+    public static boolean hasRefused(Failure failure) {
+        return failure.code() == ErrorCode.RAFT_INTERNAL && failure.cause().contains(REFUSAL);
     }
 
     /// See [io.muster.member.MemberStores#boundedKeyspace].
@@ -182,7 +189,7 @@ public final class V2Allowance {
         return held < limit
                 ? null
                 : MemoryWatch.refusal(
-                        ("no memory left for clients that v3 would refuse: v2 holds %d MB, and they may fill"
+                        (REFUSAL + ": v2 holds %d MB, and they may fill"
                                         + " %d MB, half of what stops v3 writes; delete v2 keys, use a certificate or user that"
                                         + " v3 admits, or give all members larger heaps (-Xmx)")
                                 .formatted(held >> 20, limit >> 20));
