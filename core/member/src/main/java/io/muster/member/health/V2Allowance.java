@@ -188,11 +188,10 @@ public final class V2Allowance {
         long held = footprint.keys() + Math.max(0, footprint.history() - limit / FREE_HISTORY_PART);
         return held < limit
                 ? null
-                : MemoryWatch.refusal(
-                        (REFUSAL + ": v2 holds %d MB, and they may fill"
-                                        + " %d MB, half of what stops v3 writes; delete v2 keys, use a certificate or user that"
-                                        + " v3 admits, or give all members larger heaps (-Xmx)")
-                                .formatted(held >> 20, limit >> 20));
+                : MemoryWatch.refusal((REFUSAL + ": v2 holds %d MB, and they may fill"
+                                + " %d MB, half of what stops v3 writes; delete v2 keys, use a certificate or user that"
+                                + " v3 admits, or give all members larger heaps (-Xmx)")
+                        .formatted(held >> 20, limit >> 20));
     }
 
     // Without a quorum, they would wait for one timeout after another.
