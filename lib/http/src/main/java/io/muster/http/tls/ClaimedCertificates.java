@@ -29,6 +29,8 @@ public final class ClaimedCertificates {
     // A proxy's connection carries the requests of many clients in turn.
     private final Map<String, Claimed> cached = new ConcurrentHashMap<>();
 
+    /// A claim that could be decoded.
+    ///
     /// @param name the name to show; empty for none
     /// @param trusted whether a CA that the listener trusts has signed the certificate
     public record Claimed(String name, List<X509Certificate> chain, boolean trusted) {}
