@@ -218,6 +218,14 @@ final class Router {
                 || (subcommand instanceof Subcommand.Watch watch && watch.cursor() != null)) {
             Output.requireKnown(options.output());
         }
+        // Only its v3 form reads v3's variables for TLS.
+        if (subcommand instanceof RecoveryVerbs.Examine
+                && hasV3Variable()
+                && !hasV2Option(line, leaf)
+                && !GlobalOptions.hasV2Variable(env)
+                && v3Program().parses(args)) {
+            return v3();
+        }
         if (!mayBeV3() || !ApiChoice.isInBoth(subcommand)) {
             return new Session(options, terminal, ownsProcess, null).choose(subcommand);
         }

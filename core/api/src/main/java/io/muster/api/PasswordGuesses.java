@@ -29,6 +29,9 @@ public final class PasswordGuesses {
     public static final Duration PAUSE = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(PasswordGuesses.class);
+    // Certificates are public, so all claims of one certificate together get only the guesses of this many clients.
+    private static final int CLAIMED_CLIENTS = 3;
+    private static final String ALL_CLAIMED = "\0";
     private static final int GUESSERS_MAX = 4096;
     private static final Duration MEMORY = Duration.ofHours(1);
 
@@ -39,22 +42,22 @@ public final class PasswordGuesses {
         this.clock = clock;
     }
 
-    /// A user name and the client that has sent it. A guesser must not be able to choose any other field.
+    /// A user name and the client that has sent it.
     ///
     /// @param certificate a name, because a renewal changes the serial number
-    /// @param claimed the name in a certificate that a proxy claims, if a trusted CA has signed it
+    /// @param claimed the name in a certificate that a proxy claims; empty for none
     record Guesser(String user, InetAddress address, String certificate, String claimed) {
         Guesser {
             address = address instanceof Inet6Address ? network(address) : address;
         }
 
         static Guesser of(String user, Sender sender) {
-            Sender.Claim claim = sender.claim();
-            return new Guesser(
-                    user,
-                    parse(sender.address()),
-                    sender.certificateName(),
-                    claim != null && claim.trusted() ? claim.name() : "");
+            return new Guesser(user, parse(sender.address()), sender.certificateName(), sender.claimedName());
+        }
+
+        /// All clients that this certificate claims at this address.
+        Guesser allClaimed() {
+            return new Guesser(user, address, certificate, ALL_CLAIMED);
         }
 
         private static InetAddress parse(String address) {
@@ -86,16 +89,29 @@ public final class PasswordGuesses {
     /// @param password together with the hash that it should match
     /// @throws TooMany when the password must not be checked at present
     boolean knowAsWrong(Guesser guesser, Object password) {
-        Tally tally = tallies.isEmpty() ? null : tallies.get(guesser);
+        return !tallies.isEmpty()
+                && (knows(guesser, password)
+                        || (!guesser.claimed().isEmpty() && knows(guesser.allClaimed(), password)));
+    }
+
+    private boolean knows(Guesser guesser, Object password) {
+        Tally tally = tallies.get(guesser);
         return tally != null && tally.knows(guesser, password, clock.instant());
     }
 
     /// Records a wrong password.
     void add(Guesser guesser, Object password) {
+        add(guesser, 1, password);
+        if (!guesser.claimed().isEmpty()) {
+            add(guesser.allClaimed(), CLAIMED_CLIENTS, password);
+        }
+    }
+
+    private void add(Guesser guesser, int clients, Object password) {
         if (tallies.size() >= GUESSERS_MAX && !tallies.containsKey(guesser)) {
             tallies.keySet().stream().findAny().ifPresent(tallies::remove);
         }
-        tallies.computeIfAbsent(guesser, _ -> new Tally()).add(guesser, password, clock.instant());
+        tallies.computeIfAbsent(guesser, _ -> new Tally(clients)).add(guesser, password, clock.instant());
     }
 
     private static final class Tally {
@@ -103,14 +119,19 @@ public final class PasswordGuesses {
         private Instant forgiven = Instant.MIN;
         private @Nullable Instant last;
         private long tries;
+        private final int clients;
+
+        Tally(int clients) {
+            this.clients = clients;
+        }
 
         synchronized boolean knows(Guesser guesser, Object password, Instant now) {
             forgive(now);
             boolean known = wrong.contains(password);
-            if (known || wrong.size() >= FREE) {
+            if (known || wrong.size() >= FREE * clients) {
                 count(guesser, now);
             }
-            if (!known && wrong.size() >= FREE) {
+            if (!known && wrong.size() >= FREE * clients) {
                 throw new TooMany();
             }
             return known;
@@ -119,7 +140,7 @@ public final class PasswordGuesses {
         synchronized void add(Guesser guesser, Object password, Instant now) {
             forgive(now);
             // Several passwords may have been checked at the same time.
-            if (wrong.add(password) && wrong.size() > FREE) {
+            if (wrong.add(password) && wrong.size() > FREE * clients) {
                 wrong.removeFirst();
             }
             count(guesser, now);
@@ -130,9 +151,10 @@ public final class PasswordGuesses {
             if (wrong.isEmpty() || now.isBefore(forgiven)) {
                 forgiven = now;
             }
-            while (!wrong.isEmpty() && !forgiven.plus(PAUSE).isAfter(now)) {
+            Duration pause = PAUSE.dividedBy(clients);
+            while (!wrong.isEmpty() && !forgiven.plus(pause).isAfter(now)) {
                 wrong.removeFirst();
-                forgiven = forgiven.plus(PAUSE);
+                forgiven = forgiven.plus(pause);
             }
         }
 
@@ -140,7 +162,7 @@ public final class PasswordGuesses {
         private void count(Guesser guesser, Instant now) {
             tries = last == null || last.plus(MEMORY).isBefore(now) ? 1 : tries + 1;
             last = now;
-            if (Long.toString(tries).matches("10*")) {
+            if (clients == 1 && Long.toString(tries).matches("10*")) {
                 LOG.warn(
                         "auth: incorrect password for user: {} address={} tries={}",
                         guesser.user(),

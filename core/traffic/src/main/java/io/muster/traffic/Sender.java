@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param user the authenticated user; empty for none
 /// @param certificateName the name to show for the certificate; empty for none
-/// @param chain the client's verified certificate and the CAs that it sent, also behind a proxy with the cluster
+/// @param chain the client's verified certificate and its intermediate CAs, also behind a proxy with the cluster
 ///     secret; empty for none
 /// @param address the client's IP address, without a port
 /// @param proxy the IP address of the proxy with the cluster secret that has forwarded the request; empty for none
@@ -23,12 +23,11 @@ public record Sender(
         String proxy,
         String forwardedFor,
         @Nullable Claim claim) {
-    /// A certificate without proof that the client has its key.
+    /// A certificate that a trusted CA has signed, without proof that the client has its key.
     ///
     /// @param name the name to show; empty for none
-    /// @param chain the certificate and the CAs that came with it
-    /// @param trusted whether a CA that the member trusts for clients has signed it
-    public record Claim(String name, List<X509Certificate> chain, boolean trusted) {}
+    /// @param chain the certificate and its intermediate CAs
+    public record Claim(String name, List<X509Certificate> chain) {}
 
     /// A client without a user or a certificate.
     public static Sender anonymous(String address) {

@@ -19,7 +19,10 @@ record OpenPorts(ServerConfig config, ServerTlsSetup tls) {
 
     /// Whether a member's client port lets other machines use only v2 without a certificate.
     boolean hasCaAlone() {
-        ServerTls port = tls.clients();
+        return hasCaAlone(tls.clients());
+    }
+
+    private boolean hasCaAlone(@Nullable ServerTls port) {
         List<ServerUrl> urls = config.addresses().listenClients();
         return port != null
                 && port.demands().optional()
@@ -33,9 +36,12 @@ record OpenPorts(ServerConfig config, ServerTlsSetup tls) {
     }
 
     List<Problem> ofProxy() {
+        ServerTls port = tls.metricsAndProxy();
+        // A CA alone shows that not every client is trusted, so it counts on loopback addresses too.
         return warnings(
                 Exposure.PROXY,
-                !config.proxy().readonly() && admitsAnyone(config.addresses().listenClients(), tls.metricsAndProxy()));
+                !config.proxy().readonly()
+                        && (hasCaAlone(port) || admitsAnyone(config.addresses().listenClients(), port)));
     }
 
     private List<Problem> warnings(Exposure port, boolean open) {

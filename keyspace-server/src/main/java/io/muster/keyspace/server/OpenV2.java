@@ -16,18 +16,24 @@ import java.util.Optional;
 /// @param hasKeys whether v2 has keys of clients
 /// @param fleetLock whether the member serves FleetLock, which needs v2
 /// @param reservesFleet whether fleet's keys are closed to application certificates
-record OpenV2(Access v2, boolean v3Auth, boolean caAlone, boolean hasKeys, boolean fleetLock, boolean reservesFleet) {
+/// @param rootHasPassword false if v3's root logs in only with its certificate
+record OpenV2(
+        Access v2,
+        boolean v3Auth,
+        boolean caAlone,
+        boolean hasKeys,
+        boolean fleetLock,
+        boolean reservesFleet,
+        boolean rootHasPassword) {
     static final String FLEET_UNIT = "/_coreos.com/fleet/job/any.service/object";
-
-    private static final String AS_ROOT = "ETCDCTL_API=2 etcdctl -u root ";
-    private static final String REMOVE_GUEST = AS_ROOT + "role remove guest";
 
     Optional<Problem> warning() {
         if (v2.enabled()) {
-            return guestsWrite()
+            return admitsGuests()
                     ? warning(
-                            "v3 needs a user, but the role guest lets every client write v2 keys",
-                            "run " + REMOVE_GUEST)
+                            "v3 needs a user, but the role guest lets every client "
+                                    + (guestsWrite() ? "write v2 keys" : "read all v2 keys"),
+                            "run " + asRoot() + "role remove guest")
                     : Optional.empty();
         }
         if (v3Auth) {
@@ -38,6 +44,14 @@ record OpenV2(Access v2, boolean v3Auth, boolean caAlone, boolean hasKeys, boole
                         "v3 needs a client certificate, but clients without one can write v2 keys",
                         "restart every member and proxy with --client-cert-auth")
                 : Optional.empty();
+    }
+
+    private String asRoot() {
+        return "ETCDCTL_API=2 etcdctl " + (rootHasPassword ? "-u root " : "");
+    }
+
+    private boolean admitsGuests() {
+        return guestsWrite() || v2.allowsGuest("/any/key", false);
     }
 
     // FleetLock's clients are advised to take the reboot lock as guests.
@@ -54,8 +68,9 @@ record OpenV2(Access v2, boolean v3Auth, boolean caAlone, boolean hasKeys, boole
 
     // Anybody may have added v2's root while the cluster was open.
     private String enableAuth() {
-        return AS_ROOT + (v2.user(User.ROOT).isPresent() ? "user passwd root && " : "user add root && ") + AS_ROOT
-                + "auth enable" + (v2.role(Role.GUEST).isEmpty() || guestsWrite() ? " && " + REMOVE_GUEST : "");
+        return asRoot() + (v2.user(User.ROOT).isPresent() ? "user passwd root && " : "user add root && ") + asRoot()
+                + "auth enable"
+                + (v2.role(Role.GUEST).isEmpty() || admitsGuests() ? " && " + asRoot() + "role remove guest" : "");
     }
 
     private Optional<Problem> warning(String problem, String remedy) {

@@ -6,6 +6,7 @@ import io.muster.host.process.OffsetClock;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.LockKeys;
 import io.muster.keyspace.access.Access;
+import io.muster.keyspace.access.User;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.keyspace.wire.Exposure;
@@ -29,19 +30,21 @@ import java.util.stream.Stream;
 /// @param machine see [MachineMarks]
 record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Policy policy, List<String> machine)
         implements Supplier<Vitals> {
-    private record V3Facts(long bytes, List<String> alarms, boolean auth) {}
+    private record V3Facts(long bytes, List<String> alarms, boolean auth, boolean rootHasPassword) {}
 
     /// Not loaded without v3 data.
     private static final class V3FactsReader {
         static V3Facts read(MemberStores member) {
             MvccState state = member.v3().state();
+            var root = state.auth().user(User.ROOT);
             return new V3Facts(
                     state.logicalBytes(),
                     state.alarms().stream()
                             .map(alarm -> alarm.getAlarm().name())
                             .distinct()
                             .toList(),
-                    state.auth().enabled());
+                    state.auth().enabled(),
+                    root == null || !root.getPassword().isEmpty());
         }
     }
 
@@ -85,7 +88,8 @@ record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Po
                         new OpenPorts(config, tls).hasCaAlone(),
                         V2Use.hasKeys(member.survey().without(LockKeys.DIRECTORIES)),
                         config.clients().fleetLock(),
-                        member.reserved().stream().anyMatch(Key.of(OpenV2.FLEET_UNIT)::isAtOrBelow))
+                        member.reserved().stream().anyMatch(Key.of(OpenV2.FLEET_UNIT)::isAtOrBelow),
+                        v3.rootHasPassword() || member.access().enabled())
                 .warning();
     }
 
@@ -94,7 +98,7 @@ record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Po
     }
 
     private V3Facts v3Facts() {
-        return member.v3InUse().isDone() ? V3FactsReader.read(member) : new V3Facts(0, List.of(), false);
+        return member.v3InUse().isDone() ? V3FactsReader.read(member) : new V3Facts(0, List.of(), false, true);
     }
 
     private List<String> openApis(V3Facts v3) {

@@ -16,6 +16,7 @@ import io.muster.http.tls.ClaimedCertificates;
 import io.muster.keyspace.server.AccessSetup.Kind;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.keyspace.server.config.Etcd2Signs;
+import io.muster.keyspace.wire.Exposure;
 import io.muster.testing.Eventually;
 import io.muster.testing.TestJvm;
 import java.net.URI;
@@ -213,6 +214,10 @@ class AccessMatrixTest {
         setup.secure.servers.start(flags, Map.of(Etcd2Signs.PROGRAM, "etcd"));
         try (var proxied = new AccessClient(admin.http().sslContext(), setup.proxy)) {
             Eventually.await("the proxy", LIMIT, () -> proxied.status("", "POST", "/v3/kv/put", put) == 200);
+            HttpResponse<String> own = proxied.send(proxied.request("", "GET", "/v2/config/local/proxy", ""));
+            assertEquals(
+                    setup.kind == Kind.CA_ALONE,
+                    own.headers().allValues(Exposure.PROXY_HEADER).contains("auth-proxy"));
         }
     }
 

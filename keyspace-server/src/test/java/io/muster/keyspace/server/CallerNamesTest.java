@@ -1,6 +1,7 @@
 package io.muster.keyspace.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.http.tls.ClaimedCertificates;
@@ -10,7 +11,9 @@ import io.muster.keyspace.server.Servers.Place;
 import io.muster.testing.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -67,12 +70,54 @@ class CallerNamesTest {
     }
 
     @Test
+    void deniedTokenIsAuditedWithItsUser() throws Exception {
+        AccessSetup setup = start(Kind.OWN_CA);
+        AccessClient client = client(setup, "shared", true, setup.member);
+        Eventually.await("v3", () -> client.status("", "POST", "/v3/kv/range", "{'key':'YQ=='}") == 200);
+        client.enableV3();
+
+        assertEquals(401, client.status(client.token("app"), "GET", "/muster/clients", ""));
+        Eventually.await("the denial", () -> Files.readAllLines(root.resolve("audit.log")).stream()
+                .anyMatch(line -> line.contains("/muster/clients") && line.contains("\"user\":\"app\"")));
+    }
+
+    @Test
     void forgedClaimsAndAddressesGiveNoFurtherGuesses() throws Exception {
         AccessSetup setup = start(Kind.OWN_CA);
         client(setup, "root", true, setup.member).enableV2();
         TestAuthority own = new TestAuthority("ca");
 
         assertTrue(isStopped(client(setup, "stray", true, setup.member), i -> AccessSetup.claim(own, "client" + i)));
+    }
+
+    @Test
+    void claimsOfManyTrustedCertificatesShareALimit() throws Exception {
+        AccessSetup setup = start(Kind.OWN_CA);
+        client(setup, "root", true, setup.member).enableV2();
+
+        assertTrue(isStopped(client(setup, "stray", true, setup.member), i -> setup.claim("client" + i)));
+    }
+
+    @Test
+    void onlyTheTrustedPartOfAClaimIsKept() throws Exception {
+        AccessSetup setup = start(Kind.OWN_CA);
+        AccessClient admin = client(setup, "root", true, setup.member);
+        AccessClient stray = client(setup, "stray", true, setup.member);
+        // It has the name of the trusted CA, but another key.
+        TestAuthority forged = new TestAuthority("ca");
+        String forgedCa =
+                Base64.getEncoder().encodeToString(forged.certificate().getEncoded());
+
+        for (String claim : List.of(AccessSetup.claim(forged, "invented"), setup.claim("billing") + "," + forgedCa)) {
+            stray.send(stray.request("", "GET", KEY, "").header(ClaimedCertificates.HEADER, claim));
+        }
+
+        String clients = Eventually.await(
+                "the claim",
+                Duration.ofMinutes(1),
+                () -> admin.must("", "GET", "/muster/clients", ""),
+                text -> text.contains("billing"));
+        assertFalse(clients.contains("invented") || clients.contains("INTERMEDIATE"), clients);
     }
 
     @Test
@@ -92,7 +137,7 @@ class CallerNamesTest {
     }
 
     private static boolean isStopped(AccessClient guesser, Claims claims) throws Exception {
-        for (int i = 0; i < 40; i++) {
+        for (int i = 0; i < 200; i++) {
             var guess = guesser.request(AccessClient.basic("app", "guess" + i), "GET", KEY, "")
                     .header("X-Forwarded-For", "192.0.2." + i)
                     .header(ClaimedCertificates.HEADER, claims.of(i));

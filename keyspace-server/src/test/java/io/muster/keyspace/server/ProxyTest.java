@@ -56,6 +56,19 @@ class ProxyTest {
     }
 
     @Test
+    void invalidEscapeDoesNotCountAgainstTheMember() throws Exception {
+        Place member = member("m");
+        servers.startProxy(proxy, "--proxy=on", "--initial-cluster=" + member.listed(), "--proxy-failure-wait=600000");
+
+        try (Socket client = new Socket(InetAddress.getLoopbackAddress(), proxy.client())) {
+            client.getOutputStream()
+                    .write("GET /v2/keys/a?x=%zz HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            assertEquals("HTTP/1.1 400", new String(client.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
+        }
+        assertEquals(201, servers.put(proxy, "/a", "1"));
+    }
+
+    @Test
     void handsOnWhatItIsAskedAndAnswersWithAMembersWords() throws Exception {
         Place member = member("m");
         servers.startProxy(proxy, "--proxy=on", "--initial-cluster=" + member.listed());

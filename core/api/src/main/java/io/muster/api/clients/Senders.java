@@ -32,13 +32,13 @@ public final class Senders {
     /// A verified certificate.
     ///
     /// @param header the gRPC metadata in which a proxy has forwarded it; otherwise empty
-    private record Named(String header, X509Certificate certificate, String name, Optional<String> commonName) {
-        Named(String header, X509Certificate certificate) {
+    private record Named(String header, List<X509Certificate> chain, String name, Optional<String> commonName) {
+        Named(String header, List<X509Certificate> chain) {
             this(
                     header,
-                    certificate,
-                    CertifiedClient.displayName(certificate).orElse(""),
-                    SubjectNames.commonName(certificate.getSubjectX500Principal()));
+                    chain,
+                    CertifiedClient.displayName(chain.getFirst()).orElse(""),
+                    SubjectNames.commonName(chain.getFirst().getSubjectX500Principal()));
         }
     }
 
@@ -86,7 +86,7 @@ public final class Senders {
             // A slow handshake is no anonymous client. One without a certificate appears with its first request.
             return ClientAdmission.certificate(tls.getSSLEngine().getSession())
                     .filter(shown -> !(CertifiedClient.of(shown).orElse(null) instanceof CertifiedClient.Proxy))
-                    .map(shown -> of(socket, new Named("", shown), false, "", null))
+                    .map(shown -> of(socket, new Named("", List.of(shown)), false, "", null))
                     .filter(_ -> socket.isOpen());
         }
         return System.currentTimeMillis() - socket.getCreatedTimeStamp() < UNUSED_MILLIS
@@ -99,9 +99,16 @@ public final class Senders {
             return null;
         }
         SSLSession session = endPoint.getSslSessionData().sslSession();
-        return session.getValue(NAMED) instanceof Named known && known.certificate.equals(shown.get())
+        return session.getValue(NAMED) instanceof Named known
+                        && known.chain.getFirst().equals(shown.get())
                 ? known
-                : keep(session, new Named("", shown.get()));
+                : keep(
+                        session,
+                        new Named(
+                                "",
+                                RequestCertificates.isProxy(endPoint)
+                                        ? List.of(shown.get())
+                                        : ClientAdmission.path(endPoint)));
     }
 
     // The port verifies the certificate of every call, so this only has to decode each new one.
@@ -116,7 +123,7 @@ public final class Senders {
         }
         try {
             return RequestCertificates.verifyForwarded(endPoint, header)
-                    .map(verified -> keep(session, new Named(header, verified)))
+                    .map(verified -> keep(session, new Named(header, List.of(verified))))
                     .orElse(null);
         } catch (CertificateException _) {
             // It has been revoked since the call was admitted, which closes the connection.
@@ -132,12 +139,9 @@ public final class Senders {
     private static Sender of(
             EndPoint endPoint, @Nullable Named named, boolean proxy, String hops, @Nullable String claimHeader) {
         String name = named == null ? "" : named.name;
-        List<X509Certificate> chain = proxy ? List.of() : ClientAdmission.chain(endPoint);
-        if (named != null && chain.isEmpty()) {
-            chain = List.of(named.certificate);
-        }
+        List<X509Certificate> chain = named == null ? List.of() : named.chain;
         Sender.Claim claim = ClaimedCertificates.of(endPoint, proxy ? null : claimHeader)
-                .map(shown -> new Sender.Claim(shown.name(), shown.chain(), shown.trusted()))
+                .map(shown -> new Sender.Claim(shown.name(), shown.chain()))
                 .orElse(null);
         InetAddress remote = endPoint.getRemoteSocketAddress() instanceof InetSocketAddress inet
                 ? inet.getAddress()

@@ -41,10 +41,10 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
 
     /// Checks v3's tokens.
     interface Tokens {
-        Tokens NONE = (_, _) -> CompletableFuture.completedFuture(Optional.empty());
+        Tokens NONE = (_, _) -> CompletableFuture.completedFuture("");
 
-        /// The root user of v3 that a token belongs to. Must not block.
-        CompletableFuture<Optional<String>> rootOf(String token, Caller caller);
+        /// The v3 user that a token belongs to; empty for an invalid token. Must not block.
+        CompletableFuture<String> userOf(String token, Caller caller);
     }
 
     private final V2Rights rights;
@@ -155,8 +155,7 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
         Optional<BasicCredentials> credentials = BasicCredentials.of(header);
         // The users are v3's roots unless v2 has authentication.
         if (credentials.isEmpty() && !rights.access().get().enabled()) {
-            return tokens.rootOf(header, caller)
-                    .thenApply(name -> known(name.flatMap(rights.v3Roots().get()::user), Caller.STRANGER));
+            return tokens.userOf(header, caller).thenApply(this::loginOfV3User);
         }
         Optional<User> user = credentials.flatMap(given -> users.user(given.name()));
         if (user.isEmpty()) {
@@ -171,6 +170,13 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
                     }
                     return fits ? known : Caller.STRANGER;
                 });
+    }
+
+    // No user has this hash, so one without the root role gets only its name.
+    private Caller.Login loginOfV3User(String name) {
+        return name.isEmpty()
+                ? Caller.STRANGER
+                : known(rights.v3Roots().get().user(name), new Caller.Known(name, "no rights"));
     }
 
     private static Caller.Login known(Optional<User> user, Caller.Login otherwise) {

@@ -111,7 +111,7 @@ public final class ClientApi implements AutoCloseable {
         this.audit = new HttpAudit(v3.audit(), member::survey);
         this.limits = new PortThrottle(member, rights, syntax, this::pageUser, usage, meters);
         this.v3 = new V3Port(v3, usage, limits.throttle, meters);
-        this.authenticator = new Authenticator(rights, passwords, this.v3::rootOf);
+        this.authenticator = new Authenticator(rights, passwords, this.v3::userOf);
         QuorumProbe quorum = new QuorumProbe(member, this.v3::loaded);
         HealthMeters health = new HealthMeters(meters);
         this.status = new StatusApi(member, quorum, health, emulation);

@@ -50,7 +50,7 @@ final class RefusalCounts {
         AuditEvent.Kind kind = event.kind();
         Tally tally = kinds.get(kind);
         if (tally == null) {
-            Sender client = withoutForwardedAddress(kind.sender());
+            Sender client = withoutClaims(kind.sender());
             if (kinds.size() < KINDS && kindsOfClient.getOrDefault(client, 0) < KINDS_OF_CLIENT) {
                 kinds.put(kind, new Tally(client, now));
                 kindsOfClient.merge(client, 1, Integer::sum);
@@ -94,7 +94,7 @@ final class RefusalCounts {
         return Duration.between(since, now).abs().compareTo(time) >= 0;
     }
 
-    private static Sender withoutForwardedAddress(Sender of) {
-        return new Sender(of.user(), of.certificateName(), of.chain(), of.address(), of.proxy(), "", of.claim());
+    private static Sender withoutClaims(Sender of) {
+        return new Sender(of.user(), of.certificateName(), of.chain(), of.address(), of.proxy(), "", null);
     }
 }

@@ -32,12 +32,13 @@ public final class ClientJson {
     /// @throws IOException when it is malformed
     public static <R extends Record> R read(String json, Class<R> type) throws IOException {
         JsonNode tree = JSON.readTree(json);
-        // Releases up to 0.4.0 send neither field.
+        // Releases up to 0.4.0 send none of these fields.
         for (JsonNode client : tree.path("clients")) {
             if (client instanceof ObjectNode fields) {
                 fields.putIfAbsent("claimedBy", fields.textNode(""));
                 if (fields.get("certificate") instanceof ObjectNode certificate) {
                     certificate.putIfAbsent("cas", fields.arrayNode());
+                    certificate.putIfAbsent("holder", fields.textNode(""));
                 }
             }
         }

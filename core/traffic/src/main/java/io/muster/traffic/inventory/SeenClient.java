@@ -76,6 +76,7 @@ public record SeenClient(
                     ShownCertificate next = other.maintained();
                     return next != null
                             && next.name().equals(own.name())
+                            && next.holder().equals(own.holder())
                             && other.machine.equals(machine)
                             && (!other.claimed() || claimed())
                             && other.idleMillis <= idleMillis

@@ -7,14 +7,17 @@ import io.muster.common.tls.CertificateExpiry;
 import io.muster.common.tls.CertificateExpiry.Position;
 import io.muster.common.tls.DerivedCaName;
 import io.muster.common.tls.SelfIssued;
+import io.muster.common.tls.SubjectNames;
 import io.muster.traffic.Sender;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
 
 /// The certificate with which a client has connected.
 ///
@@ -23,6 +26,7 @@ import java.util.stream.Stream;
 /// @param issuedAt in seconds since 1970, as is `expiresAt`
 /// @param generation how often its name had been revoked when it was issued
 /// @param cas those on which it depends, its issuer first
+/// @param holder without a CN, a hash of its subject and SANs, since certificates of many clients may show one name
 public record ShownCertificate(
         String name,
         Kind kind,
@@ -31,7 +35,9 @@ public record ShownCertificate(
         long issuedAt,
         long expiresAt,
         long generation,
-        List<CertificateExpiry> cas) {
+        List<CertificateExpiry> cas,
+        String holder) {
+    private static final String SANS = "2.5.29.17";
     private static final Duration SELF_ISSUED_SPAN = SelfIssued.LIFETIME.plus(SelfIssued.BACKDATING);
     private static final Duration SELF_ISSUED_SPAN_0_3 = SelfIssued.LIFETIME.plus(DerivedCa.BACKDATING);
 
@@ -63,11 +69,19 @@ public record ShownCertificate(
                 CertifiedClient.of(certificate).orElse(null) instanceof CertifiedClient.User user
                         ? user.generation()
                         : 0,
-                List.of());
+                List.of(),
+                kind == Kind.EXTERNAL ? holderOf(certificate) : "");
     }
 
     ShownCertificate with(List<CertificateExpiry> issuers) {
-        return new ShownCertificate(name, kind, issuer, serial, issuedAt, expiresAt, generation, issuers);
+        return new ShownCertificate(name, kind, issuer, serial, issuedAt, expiresAt, generation, issuers, holder);
+    }
+
+    private static String holderOf(X509Certificate certificate) {
+        X500Principal subject = certificate.getSubjectX500Principal();
+        return SubjectNames.commonName(subject).filter(name -> !name.isEmpty()).isPresent()
+                ? ""
+                : Integer.toHexString(31 * subject.hashCode() + Arrays.hashCode(certificate.getExtensionValue(SANS)));
     }
 
     // The certificate for local programs differs from one of `cert issue root` only in its dates.

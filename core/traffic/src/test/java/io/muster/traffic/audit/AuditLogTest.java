@@ -319,7 +319,7 @@ class AuditLogTest {
                 .map(name -> ring.issue(new CertifiedClient.User(name, 0), Instant.now(), Duration.ofDays(1))
                         .certificate())
                 .toList();
-        var claim = new Sender.Claim("billing", both.subList(1, 2), true);
+        var claim = new Sender.Claim("billing", both.subList(1, 2));
         try (AuditLog log = start()) {
             log.record(put("/a")
                     .ended(new Sender("", "edge", both.subList(0, 1), "::1", "", "", claim), AuditResult.OK, ""));

@@ -86,10 +86,22 @@ class ClientChainTest {
     }
 
     @Test
+    void certificateThatOnlyShowsTheSameNameEndsNoWarning() {
+        request(members.first, direct("localhost", root.withoutCn("billing", START.minus(YEAR), YEAR.plus(DAY))), "");
+        request(members.first, direct("localhost", root.withoutCn("search", START, YEAR)), "");
+        assertEquals(List.of(DUE + "localhost expires in 24 h"), warnings());
+
+        request(members.first, direct("localhost", root.withoutCn("billing", START, YEAR)), "");
+        assertEquals(List.of(), warnings());
+    }
+
+    @Test
     void reportOfAnEarlierReleaseIsRead() throws IOException {
         request(members.first, direct("edge", edge), "");
         String json = ClientJson.write(members.merged(-1));
-        String earlier = json.replace(",\"cas\":[]", "").replace(",\"claimedBy\":\"\"", "");
+        String earlier = json.replace(",\"cas\":[]", "")
+                .replace(",\"claimedBy\":\"\"", "")
+                .replace(",\"holder\":\"\"", "");
 
         assertNotEquals(json, earlier);
         assertEquals(members.merged(-1), ClientJson.read(earlier, ClusterClients.class));
@@ -101,7 +113,7 @@ class ClientChainTest {
     }
 
     private Sender claimed(String name, DatedCertificate leaf) {
-        var claim = new Sender.Claim(name, List.of(leaf.certificate()), true);
+        var claim = new Sender.Claim(name, List.of(leaf.certificate()));
         return new Sender("", "edge", List.of(edge.certificate()), "10.0.0.9", "", "10.0.0.1", claim);
     }
 

@@ -55,7 +55,7 @@ class ThrottleTest {
 
     @Test
     void claimIsLimitedWithoutUsingUpTheOwnersRate() {
-        var claim = new Sender.Claim("app", List.of(), true);
+        var claim = new Sender.Claim("app", List.of());
         var proxied = new Sender("", "edge", List.of(), "127.0.0.1", "", "", claim);
 
         assertTrue(applies(proxied));

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 /// knows whether it was applied, and the client is told so. A long poll without a response so far ends empty,
 /// and its client asks again. All steps run one after the other, on the threads of both connections.
 final class ForwardedRequest {
+    private static final Pattern INVALID_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
     private static final Logger LOG = LoggerFactory.getLogger(ForwardedRequest.class);
 
     private final Forwarder forwarder;
@@ -132,6 +134,15 @@ final class ForwardedRequest {
     void onFailure(ForwardAttempt attempt, Throwable cause) {
         if (left) {
             ended(cause);
+            return;
+        }
+        // Jetty cannot send an invalid escape. That says nothing about the member.
+        if (cause instanceof NumberFormatException
+                && answer == null
+                && INVALID_ESCAPE.matcher(target).find()) {
+            forget();
+            ProxyHandler.refuse(
+                    400, "the URL has a % without two hexadecimal digits; write it as %25", response, callback);
             return;
         }
         LOG.info("failed to direct request to {}: {}", attempt.endpoint(), Reason.of(cause));

@@ -39,7 +39,13 @@ public record TrustedCas(Set<X509Certificate> certificates) {
     ///
     /// @param chain the leaf, then intermediate CAs in any order
     public void verifyClient(List<X509Certificate> chain) throws CertificateException {
-        verify(chain, CLIENT_AUTH, List.of());
+        var _ = clientPath(chain);
+    }
+
+    /// Verifies a client's certificate, and returns it with only those of its intermediate CAs that lead to a trusted
+    /// one. Anybody can have made the others.
+    public List<X509Certificate> clientPath(List<X509Certificate> chain) throws CertificateException {
+        return verify(chain, CLIENT_AUTH, List.of());
     }
 
     /// Also requires that the leaf is valid for the host that was dialed.
@@ -52,7 +58,7 @@ public record TrustedCas(Set<X509Certificate> certificates) {
                     .toList();
             names = new SubjectNames(commonName, names.addresses());
         }
-        verify(chain, SERVER_AUTH, commonName);
+        var _ = verify(chain, SERVER_AUTH, commonName);
         if (!names.match(host)) {
             throw new RefusedCertificate(
                     new TlsRefusal.WrongName(), "x509: certificate is valid for " + names + ", not " + host, null);
@@ -60,12 +66,12 @@ public record TrustedCas(Set<X509Certificate> certificates) {
     }
 
     /// @param otherHosts hostnames that name constraints must permit in addition to the leaf's SANs
-    private void verify(List<X509Certificate> chain, String usage, List<String> otherHosts)
+    private List<X509Certificate> verify(List<X509Certificate> chain, String usage, List<String> otherHosts)
             throws CertificateException {
         X509Certificate leaf = chain.getFirst();
         if (certificates.contains(leaf)) {
             requireUsable(leaf, usage);
-            return;
+            return List.of(leaf);
         }
         // The dates of a stranger's certificate say nothing about the clocks of this cluster.
         if (certificates.stream().anyMatch(ca -> namesIssuer(chain, ca))) {
@@ -83,8 +89,7 @@ public record TrustedCas(Set<X509Certificate> certificates) {
                 try {
                     requireSigner(ca, usage);
                     requirePermittedNames(ca, leaf, otherHosts);
-                    buildPath(usable, ca);
-                    return;
+                    return buildPath(usable, ca);
                 } catch (CertificateException e) {
                     failure = e;
                 }
@@ -172,7 +177,8 @@ public record TrustedCas(Set<X509Certificate> certificates) {
         }
     }
 
-    private static void buildPath(List<X509Certificate> chain, X509Certificate ca) throws CertificateException {
+    private static List<X509Certificate> buildPath(List<X509Certificate> chain, X509Certificate ca)
+            throws CertificateException {
         X509CertSelector leaf = new X509CertSelector();
         leaf.setCertificate(chain.getFirst());
         // By name and key, so that a renewed CA certificate with other key identifiers still matches.
@@ -184,7 +190,12 @@ public record TrustedCas(Set<X509Certificate> certificates) {
             parameters.setMaxPathLength(
                     ca.getVersion() < 3 ? chain.size() : Math.min(chain.size(), ca.getBasicConstraints()));
             parameters.addCertStore(CertStore.getInstance("Collection", new CollectionCertStoreParameters(chain)));
-            CertPathBuilder.getInstance("PKIX").build(parameters);
+            List<X509Certificate> path =
+                    CertPathBuilder.getInstance("PKIX").build(parameters).getCertPath().getCertificates().stream()
+                            .map(X509Certificate.class::cast)
+                            .toList();
+            // The path is empty if the leaf has the name and key of the CA.
+            return path.isEmpty() ? List.of(chain.getFirst()) : path;
         } catch (GeneralSecurityException e) {
             throw new RefusedCertificate(new TlsRefusal.UnknownCa(false), UNKNOWN_CA, e);
         }

@@ -15,28 +15,32 @@ public record DatedCertificate(X509Certificate certificate, KeyPair keys) {
     }
 
     public static DatedCertificate root(String name, KeyPair keys, Instant from, Duration lifetime) {
-        CertificateTemplate template = template(name, keys, Purpose.CA, from, lifetime);
+        CertificateTemplate template = template("CN=" + name, keys, Purpose.CA, from, lifetime);
         return new DatedCertificate(template.sign(template.subject(), keys), keys);
     }
 
     public DatedCertificate intermediate(String name, Instant from, Duration lifetime) {
-        return sign(name, Purpose.CA, from, lifetime);
+        return sign("CN=" + name, Purpose.CA, from, lifetime);
     }
 
     public DatedCertificate leaf(String name, Instant from, Duration lifetime) {
-        return sign(name, Purpose.SERVER_AND_CLIENT, from, lifetime);
+        return sign("CN=" + name, Purpose.SERVER_AND_CLIENT, from, lifetime);
     }
 
-    private DatedCertificate sign(String name, Purpose purpose, Instant from, Duration lifetime) {
+    public DatedCertificate withoutCn(String unit, Instant from, Duration lifetime) {
+        return sign("OU=" + unit, Purpose.SERVER_AND_CLIENT, from, lifetime);
+    }
+
+    private DatedCertificate sign(String subject, Purpose purpose, Instant from, Duration lifetime) {
         KeyPair own = CertificateTemplate.newKeys();
         return new DatedCertificate(
-                template(name, own, purpose, from, lifetime).sign(certificate.getSubjectX500Principal(), keys), own);
+                template(subject, own, purpose, from, lifetime).sign(certificate.getSubjectX500Principal(), keys), own);
     }
 
     private static CertificateTemplate template(
-            String name, KeyPair keys, Purpose purpose, Instant from, Duration lifetime) {
+            String subject, KeyPair keys, Purpose purpose, Instant from, Duration lifetime) {
         return new CertificateTemplate(
-                new X500Principal("CN=" + name),
+                new X500Principal(subject),
                 keys.getPublic(),
                 purpose,
                 purpose == Purpose.CA ? List.of() : List.of("127.0.0.1"),

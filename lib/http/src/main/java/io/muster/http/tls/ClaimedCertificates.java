@@ -29,11 +29,10 @@ public final class ClaimedCertificates {
     // A proxy's connection carries the requests of many clients in turn.
     private final Map<String, Claimed> cached = new ConcurrentHashMap<>();
 
-    /// A claim that could be decoded.
+    /// A claim of a certificate that a CA of the listener has signed.
     ///
     /// @param name the name to show; empty for none
-    /// @param trusted whether a CA that the listener trusts has signed the certificate
-    public record Claimed(String name, List<X509Certificate> chain, boolean trusted) {}
+    public record Claimed(String name, List<X509Certificate> chain) {}
 
     /// @param cas null if the listener has no CA file
     ClaimedCertificates(@Nullable TrustedCas cas) {
@@ -62,7 +61,7 @@ public final class ClaimedCertificates {
         toPassOn(endPoint).ifPresent(value -> headers.put(HEADER, value));
     }
 
-    /// For a member: the claim of a request. Empty if it is malformed, or its sender has no certificate.
+    /// For a member: the claim of a request. Empty if it is malformed or not trusted, or its sender has no certificate.
     public static Optional<Claimed> of(EndPoint endPoint, @Nullable String header) {
         return header == null || header.length() > CHARS_MAX
                 ? Optional.empty()
@@ -82,24 +81,22 @@ public final class ClaimedCertificates {
         } catch (CertificateException | IllegalArgumentException _) {
             return Optional.empty();
         }
-        var claimed = new Claimed(
-                CertifiedClient.displayName(chain.getFirst()).orElse(""), List.copyOf(chain), isTrusted(chain));
+        Optional<Claimed> claimed = path(chain)
+                .map(path ->
+                        new Claimed(CertifiedClient.displayName(path.getFirst()).orElse(""), path));
         if (cached.size() >= CACHED_MAX) {
             cached.clear();
         }
-        cached.put(header, claimed);
-        return Optional.of(claimed);
+        claimed.ifPresent(trusted -> cached.put(header, trusted));
+        return claimed;
     }
 
-    private boolean isTrusted(List<X509Certificate> chain) {
-        if (cas == null) {
-            return false;
-        }
+    /// See [TrustedCas#clientPath]; empty if the chain is not trusted.
+    Optional<List<X509Certificate>> path(List<X509Certificate> chain) {
         try {
-            cas.verifyClient(chain);
-            return true;
+            return cas == null ? Optional.empty() : Optional.of(cas.clientPath(chain));
         } catch (CertificateException | RuntimeException _) {
-            return false;
+            return Optional.empty();
         }
     }
 }

@@ -66,6 +66,14 @@ public final class ClientAdmission {
         return chain == null || uncertified(endPoint).isPresent() ? List.of() : List.of(chain);
     }
 
+    /// That certificate, and those of its CAs that lead to a trusted one. This may verify the chain again.
+    public static List<X509Certificate> path(EndPoint endPoint) {
+        List<X509Certificate> chain = chain(endPoint);
+        return chain.size() < 2
+                ? chain
+                : claims(endPoint).flatMap(claims -> claims.path(chain)).orElse(List.of(chain.getFirst()));
+    }
+
     /// The reader of the claims on a connection; empty unless its client has a verified certificate.
     static Optional<ClaimedCertificates> claims(EndPoint endPoint) {
         return !chain(endPoint).isEmpty()

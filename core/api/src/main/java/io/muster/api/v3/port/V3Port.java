@@ -12,18 +12,17 @@ import io.muster.common.admission.MemoryPool;
 import io.muster.common.net.RequestStream;
 import io.muster.common.os.HeapShare;
 import io.muster.grpc.GrpcPort;
-import io.muster.grpc.log.Identity;
 import io.muster.host.loop.Scheduler;
 import io.muster.http.server.Http2Service;
 import io.muster.http.server.PortUsage;
 import io.muster.member.v3.V3Settings;
-import io.muster.mvcc.api.Result;
 import io.muster.traffic.audit.Audit;
 import io.muster.traffic.limit.Throttle;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.eclipse.jetty.io.AbstractConnection;
@@ -138,13 +137,12 @@ public final class V3Port implements Http2Service, AutoCloseable {
         return loaded.copy();
     }
 
-    /// The root user that a token belongs to. Never blocks.
-    public CompletableFuture<Optional<String>> rootOf(String token, Caller caller) {
+    /// The user that a token belongs to; empty for an invalid token. Never blocks.
+    public CompletableFuture<String> userOf(String token, Caller caller) {
+        var client = new TokenClient(token, caller, new AtomicReference<>(""));
         return CompletableFuture.supplyAsync(source.dispatcher(), Thread::startVirtualThread)
-                .thenCompose(dispatcher -> dispatcher.admitRoot(new TokenClient(token, caller)))
-                .thenApply(admitted -> admitted instanceof Result.Ok<Identity>(Identity root)
-                        ? Optional.of(root.getUser())
-                        : Optional.empty());
+                .thenCompose(dispatcher -> dispatcher.admitRoot(client))
+                .thenApply(_ -> Objects.requireNonNull(client.user().get()));
     }
 
     /// The way into the API. The first call takes a moment, so it must not run on a selector's thread.
