@@ -9,9 +9,13 @@ import org.jspecify.annotations.Nullable;
 /// What an HTTP request asks of [V2Rights]. A `path` is a key as the client wrote it, because permissions tell
 /// `/a` from `/a/`.
 sealed interface Need {
+    /// Reading or watching a key.
+    ///
     /// @param recursive whether it also concerns everything below the key
     record Read(String path, Key key, boolean recursive) implements Need {}
 
+    /// Changing a key.
+    ///
     /// @param command null for any change of the key
     record Write(
             String path,
