@@ -46,6 +46,14 @@ class DoctorCommandTest {
     }
 
     @Test
+    void readsTheTlsVariablesOfV3() {
+        CommandLine result = CommandLine.run(
+                Map.of("ETCDCTL_CACERT", "missing-ca.pem"), "", List.of("--endpoints=https://127.0.0.1:1", "doctor"));
+
+        assertTrue(result.out().contains("missing-ca.pem"), result.toString());
+    }
+
+    @Test
     void failsWhenTheyNeverReport() throws IOException {
         CommandLine result = doctor(member(unchecked(List.of(), "a", "b")));
 

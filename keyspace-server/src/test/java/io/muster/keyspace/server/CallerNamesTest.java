@@ -82,6 +82,23 @@ class CallerNamesTest {
     }
 
     @Test
+    void jwtFromBeforeANewPasswordAdministersNothing() throws Exception {
+        Path key = Files.writeString(root.resolve("jwt"), "k".repeat(32));
+        AccessSetup setup = start(Kind.OWN_CA, "--auth-token=jwt,sign-method=HS256,ttl=1h,priv-key=" + key);
+        AccessClient client = client(setup, "shared", true, setup.member);
+        Eventually.await("v3", () -> client.status("", "POST", "/v3/kv/range", "{'key':'YQ=='}") == 200);
+        client.enableV3();
+        String token = client.token("root");
+        client.must(token, "GET", "/muster/clients", "");
+
+        client.must(token, "POST", "/v3/auth/user/changepw", "{'name':'root','password':'new'}");
+
+        for (String path : List.of("/muster/clients", "/v2/snapshot", "/v2/auth/users")) {
+            assertEquals(401, client.status(token, "GET", path, ""), path);
+        }
+    }
+
+    @Test
     void forgedClaimsAndAddressesGiveNoFurtherGuesses() throws Exception {
         AccessSetup setup = start(Kind.OWN_CA);
         client(setup, "root", true, setup.member).enableV2();
@@ -148,10 +165,12 @@ class CallerNamesTest {
         return false;
     }
 
-    private AccessSetup start(Kind kind) throws Exception {
+    private AccessSetup start(Kind kind, String... more) throws Exception {
         var setup = new AccessSetup(kind, root);
         opened.add(setup);
-        setup.secure.servers.start(setup.member, setup.flags(setup.member, "--audit-log=" + root.resolve("audit.log")));
+        List<String> flags = new ArrayList<>(List.of(more));
+        flags.add("--audit-log=" + root.resolve("audit.log"));
+        setup.secure.servers.start(setup.member, setup.flags(setup.member, flags.toArray(String[]::new)));
         setup.secure.servers.startProxy(setup.proxy, setup.flags(setup.proxy, "--proxy=on"));
         AccessClient first = client(setup, "root", true, setup.proxy);
         Eventually.await("a write through the proxy", () -> first.status("", "PUT", "/v2/keys/ready", "value=1") < 300);

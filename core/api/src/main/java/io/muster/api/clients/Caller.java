@@ -20,7 +20,7 @@ public record Caller(
         Optional<String> missingCertificate,
         Login login) {
     public static final Login GUEST = new Guest();
-    public static final Login STRANGER = new Stranger();
+    public static final Login STRANGER = new Stranger("");
 
     /// The result of checking the credentials of a request.
     public sealed interface Login {}
@@ -38,7 +38,9 @@ public record Caller(
     }
 
     /// Wrong or unchecked credentials.
-    public record Stranger() implements Login {}
+    ///
+    /// @param shownName the user of a genuine token that is denied, for reports; otherwise empty
+    public record Stranger(String shownName) implements Login {}
 
     /// A caller without a certificate or credentials.
     public static Caller anonymous(String address) {
@@ -47,7 +49,12 @@ public record Caller(
 
     public Caller with(Login checked) {
         return new Caller(
-                sender.as(checked instanceof Known known ? known.name() : ""),
+                sender.as(
+                        switch (checked) {
+                            case Known known -> known.name();
+                            case Stranger stranger -> stranger.shownName();
+                            case Guest _ -> "";
+                        }),
                 certifiedUser,
                 hasSecretCertificate,
                 missingCertificate,
@@ -75,6 +82,9 @@ public record Caller(
 
     /// The authenticated user, or else the user that the certificate names; empty for neither.
     public String provenName() {
+        if (login instanceof Stranger stranger && !stranger.shownName().isEmpty()) {
+            return "";
+        }
         return sender.user().isEmpty() ? certifiedUser : sender.user();
     }
 

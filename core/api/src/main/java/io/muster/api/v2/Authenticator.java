@@ -4,6 +4,7 @@ import io.muster.api.PasswordGuesses;
 import io.muster.api.Passwords;
 import io.muster.api.clients.Caller;
 import io.muster.api.clients.Callers;
+import io.muster.api.v3.port.V3Port.TokenUser;
 import io.muster.common.admission.Audience;
 import io.muster.http.server.ClientConnector;
 import io.muster.http.server.Exchange;
@@ -41,10 +42,10 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
 
     /// Checks v3's tokens.
     interface Tokens {
-        Tokens NONE = (_, _) -> CompletableFuture.completedFuture("");
+        Tokens NONE = (_, _) -> CompletableFuture.completedFuture(new TokenUser("", false));
 
-        /// The v3 user that a token belongs to; empty for an invalid token. Must not block.
-        CompletableFuture<String> userOf(String token, Caller caller);
+        /// Must not block.
+        CompletableFuture<TokenUser> userOf(String token, Caller caller);
     }
 
     private final V2Rights rights;
@@ -155,7 +156,7 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
         Optional<BasicCredentials> credentials = BasicCredentials.of(header);
         // The users are v3's roots unless v2 has authentication.
         if (credentials.isEmpty() && !rights.access().get().enabled()) {
-            return tokens.userOf(header, caller).thenApply(this::loginOfV3User);
+            return tokens.userOf(header, caller).thenApply(this::loginOf);
         }
         Optional<User> user = credentials.flatMap(given -> users.user(given.name()));
         if (user.isEmpty()) {
@@ -172,11 +173,9 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
                 });
     }
 
-    // No user has this hash, so one without the root role gets only its name.
-    private Caller.Login loginOfV3User(String name) {
-        return name.isEmpty()
-                ? Caller.STRANGER
-                : known(rights.v3Roots().get().user(name), new Caller.Known(name, "no rights"));
+    private Caller.Login loginOf(TokenUser token) {
+        Caller.Login denied = new Caller.Stranger(token.name());
+        return token.isRoot() ? known(rights.v3Roots().get().user(token.name()), denied) : denied;
     }
 
     private static Caller.Login known(Optional<User> user, Caller.Login otherwise) {

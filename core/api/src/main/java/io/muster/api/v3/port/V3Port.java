@@ -16,6 +16,7 @@ import io.muster.host.loop.Scheduler;
 import io.muster.http.server.Http2Service;
 import io.muster.http.server.PortUsage;
 import io.muster.member.v3.V3Settings;
+import io.muster.mvcc.api.Result;
 import io.muster.traffic.audit.Audit;
 import io.muster.traffic.limit.Throttle;
 import java.util.Objects;
@@ -137,12 +138,19 @@ public final class V3Port implements Http2Service, AutoCloseable {
         return loaded.copy();
     }
 
-    /// The user that a token belongs to; empty for an invalid token. Never blocks.
-    public CompletableFuture<String> userOf(String token, Caller caller) {
+    /// The user that a token names.
+    ///
+    /// @param name empty for an invalid token; it grants nothing, because a new password may have voided the token
+    /// @param isRoot whether v3 admits the token as that of a root user
+    public record TokenUser(String name, boolean isRoot) {}
+
+    /// Checks a token as for a call that needs the root role. Never blocks.
+    public CompletableFuture<TokenUser> userOf(String token, Caller caller) {
         var client = new TokenClient(token, caller, new AtomicReference<>(""));
         return CompletableFuture.supplyAsync(source.dispatcher(), Thread::startVirtualThread)
                 .thenCompose(dispatcher -> dispatcher.admitRoot(client))
-                .thenApply(_ -> Objects.requireNonNull(client.user().get()));
+                .thenApply(admitted ->
+                        new TokenUser(Objects.requireNonNull(client.user().get()), admitted instanceof Result.Ok));
     }
 
     /// The way into the API. The first call takes a moment, so it must not run on a selector's thread.
