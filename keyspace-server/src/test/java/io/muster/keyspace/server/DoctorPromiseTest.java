@@ -52,6 +52,8 @@ class DoctorPromiseTest {
 
             String user = "{\"user\":\"root\",\"password\":\"right\"}";
             put(servers, b, "/v2/auth/users/root", user);
+            // With its default permissions, the guest role would be a finding too.
+            put(servers, b, "/v2/auth/roles/guest", "{\"role\":\"guest\"}");
             put(servers, b, "/v2/auth/enable", "");
             await(servers, a, "healing-access");
 
