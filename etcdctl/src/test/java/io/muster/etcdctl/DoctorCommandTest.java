@@ -46,11 +46,13 @@ class DoctorCommandTest {
     }
 
     @Test
-    void readsTheTlsVariablesOfV3() {
-        CommandLine result = CommandLine.run(
-                Map.of("ETCDCTL_CACERT", "missing-ca.pem"), "", List.of("--endpoints=https://127.0.0.1:1", "doctor"));
+    void readsTheTlsVariablesOfV3() throws Exception {
+        try (var doctor = new BackgroundCommand(
+                Map.of("ETCDCTL_CACERT", "missing-ca.pem"), "--endpoints=https://127.0.0.1:1 doctor")) {
+            CommandLine result = doctor.end();
 
-        assertTrue(result.out().contains("missing-ca.pem"), result.toString());
+            assertTrue(result.out().contains("missing-ca.pem"), result.toString());
+        }
     }
 
     @Test

@@ -141,13 +141,15 @@ class ManyMembersTest {
     }
 
     @Test
-    void bareCommandUsesAMemberThatHasNotPublishedItsUrlsYet() {
+    void bareCommandUsesAMemberThatHasNotPublishedItsUrlsYet() throws Exception {
         member.answer("GET /v2/members", 200, """
                 {"members":[{"id":"1","name":"","peerURLs":[],"clientURLs":[]}]}
                 """);
         assertEquals(0, etcdctl(member.url(), "--no-sync", "set", "/a", "1").exitCode());
 
-        assertEquals(new CommandLine(0, "1\n", ""), etcdctl(member.url(), "get", "/a"));
+        try (var bare = new BackgroundCommand(Map.of("ETCDCTL_ENDPOINTS", member.url()), "get /a")) {
+            assertEquals(new CommandLine(0, "1\n", ""), bare.end());
+        }
         assertEquals(
                 4,
                 CommandLine.run(Map.of("ETCDCTL_API", "2"), "", List.of("--endpoints", member.url(), "get", "/a"))
