@@ -1,7 +1,7 @@
 package io.muster.api.console;
 
 import com.samskivert.mustache.Template;
-import io.muster.api.clients.Callers;
+import io.muster.api.clients.CallerLookup;
 import io.muster.api.v3.port.V3Port;
 import io.muster.grpc.v3.AuthenticateRequest;
 import io.muster.grpc.v3.AuthenticateResponse;
@@ -84,7 +84,8 @@ public final class V3Console implements RouteHandler {
         Doorkeeper.V3Login login = doorkeeper.v3Login(exchange.request());
         EndPoint endPoint =
                 exchange.request().getConnectionMetaData().getConnection().getEndPoint();
-        V3Visit visit = new V3Visit(port, endPoint, Callers.ofGateway(exchange.request()), login.user(), login.token());
+        V3Visit visit =
+                new V3Visit(port, endPoint, CallerLookup.ofGateway(exchange.request()), login.user(), login.token());
         boolean changesLogin =
                 List.of(V3ConsoleRoutes.LOG_IN, V3ConsoleRoutes.LOG_OUT).contains(exchange.path());
         if (login.untried().isPresent() && !changesLogin) {

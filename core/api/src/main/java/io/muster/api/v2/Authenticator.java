@@ -3,7 +3,7 @@ package io.muster.api.v2;
 import io.muster.api.PasswordGuesses;
 import io.muster.api.Passwords;
 import io.muster.api.clients.Caller;
-import io.muster.api.clients.Callers;
+import io.muster.api.clients.CallerLookup;
 import io.muster.api.v3.port.V3Port.TokenUser;
 import io.muster.common.admission.Audience;
 import io.muster.http.server.ClientConnector;
@@ -88,14 +88,14 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
 
     @Override
     public boolean isAdmin(Exchange exchange) {
-        return rights.allows(Callers.of(exchange), new Need.Administer(exchange));
+        return rights.allows(CallerLookup.of(exchange), new Need.Administer(exchange));
     }
 
     @Override
     public void deny(Exchange exchange) {
         Forbidden reason = exchange.route().audience() == Audience.SECRET_HOLDERS
                 ? NEEDS_SECRET
-                : rights.check(Callers.of(exchange), new Need.Administer(exchange))
+                : rights.check(CallerLookup.of(exchange), new Need.Administer(exchange))
                         .orElse(Forbidden.CREDENTIALS);
         reason.send(exchange);
     }
@@ -112,7 +112,7 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
 
     private void identify(
             Access users, Request request, Response response, Callback callback, Consumer<? super Caller> service) {
-        Caller caller = Callers.of(request);
+        Caller caller = CallerLookup.of(request);
         CompletableFuture<Caller.Login> login = login(users, caller, request);
         if (login.isDone() && !login.isCompletedExceptionally()) {
             service.accept(caller.with(login.join()));

@@ -1,7 +1,7 @@
 package io.muster.api.v2;
 
 import io.muster.api.clients.Caller;
-import io.muster.api.clients.Callers;
+import io.muster.api.clients.CallerLookup;
 import io.muster.api.clients.RequestTrail;
 import io.muster.api.console.Doorkeeper;
 import io.muster.api.console.SessionCookies;
@@ -68,7 +68,7 @@ final class BrowserSessions implements Doorkeeper {
     }
 
     private Supplier<Caller> caller(Request request, Optional<String> session) {
-        Caller caller = Callers.of(Exchange.of(request));
+        Caller caller = CallerLookup.of(Exchange.of(request));
         return login(session).known() == null ? () -> caller : () -> loggedIn(caller, login(session));
     }
 
@@ -76,7 +76,7 @@ final class BrowserSessions implements Doorkeeper {
     public Supplier<Standing> standing(Request request) {
         Optional<String> session = sessions.use(request);
         Exchange exchange = Exchange.of(request);
-        Caller caller = Callers.of(exchange);
+        Caller caller = CallerLookup.of(exchange);
         Need need = new Need.Administer(exchange);
         return () -> {
             Login login = login(session);

@@ -1,6 +1,6 @@
 package io.muster.api.v2;
 
-import io.muster.api.clients.Callers;
+import io.muster.api.clients.CallerLookup;
 import io.muster.api.keys.KeysHandler;
 import io.muster.common.admission.Audience;
 import io.muster.http.server.ClientConnector;
@@ -65,7 +65,7 @@ record CatchUpGate(MemberStores member, V3Roots v3, Authenticator authenticator,
         return isForKeys(exchange)
                 && WRITES.contains(exchange.request().getMethod())
                 && (v2.mayClose()
-                        || (!member.hasCaughtUp() && Callers.of(exchange).isApplication()));
+                        || (!member.hasCaughtUp() && CallerLookup.of(exchange).isApplication()));
     }
 
     private static boolean isForKeys(Exchange exchange) {

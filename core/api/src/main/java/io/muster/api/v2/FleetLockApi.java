@@ -1,7 +1,7 @@
 package io.muster.api.v2;
 
 import io.javalin.http.Context;
-import io.muster.api.clients.Callers;
+import io.muster.api.clients.CallerLookup;
 import io.muster.api.clients.RequestTrail;
 import io.muster.common.admission.Audience;
 import io.muster.common.admission.Body;
@@ -106,13 +106,13 @@ final class FleetLockApi {
         Exchange exchange = Exchange.of(context);
         // Releasing a slot rewrites the lock, but adds nothing.
         Keyspace keyspace = exchange.path().equals(PRE_REBOOT)
-                ? v3.keyspace(exchange.request(), Callers.of(exchange), RebootLock.ALL.child("semaphore"))
+                ? v3.keyspace(exchange.request(), CallerLookup.of(exchange), RebootLock.ALL.child("semaphore"))
                 : member.keyspace();
         RequestTrail trail = RequestTrail.of(exchange.request());
         RebootLock lock = new RebootLock(command -> trail.submit(keyspace, command), keyspace::get, client.group());
         trail.concerns(KeyUse.PUT, lock.key(), false);
         trail.detail("holder", client.id());
-        Forbidden refusal = rights.check(Callers.of(Exchange.of(context)), Need.toWrite(lock.key()))
+        Forbidden refusal = rights.check(CallerLookup.of(Exchange.of(context)), Need.toWrite(lock.key()))
                 .orElse(null);
         if (refusal == null) {
             request.serve(context, lock, client);

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
-import io.muster.api.clients.Callers;
+import io.muster.api.clients.CallerLookup;
 import io.muster.api.clients.RequestTrail;
 import io.muster.api.clients.Senders;
 import io.muster.common.admission.Audience;
@@ -88,7 +88,7 @@ public record HttpAudit(Audit audit, Supplier<Survey> keys) {
         RequestTrail trail = new RequestTrail(
                 audit,
                 method + " " + (hasKey ? route.path().substring(0, route.path().length() - 2) : exchange.path()),
-                () -> client.as(Callers.userOf(exchange)),
+                () -> client.as(CallerLookup.userOf(exchange)),
                 keys);
         boolean read = isRead(method, route);
         if (hasKey) {
@@ -134,7 +134,7 @@ public record HttpAudit(Audit audit, Supplier<Survey> keys) {
         String authorization = exchange.request().getHeaders().get(HttpHeader.AUTHORIZATION);
         if (result == AuditResult.DENIED
                 && authorization != null
-                && Callers.userOf(exchange).isEmpty()) {
+                && CallerLookup.userOf(exchange).isEmpty()) {
             BasicCredentials.of(authorization).ifPresent(shown -> trail.detail(AuditEvent.CLAIMED_USER, shown.name()));
         }
         if (route.body().format() == Body.Format.JSON) {

@@ -1,7 +1,7 @@
 package io.muster.api.v2;
 
 import io.muster.api.clients.Caller;
-import io.muster.api.clients.Callers;
+import io.muster.api.clients.CallerLookup;
 import io.muster.api.keys.KeyRequest;
 import io.muster.api.keys.KeysHandler;
 import io.muster.common.admission.Audience;
@@ -33,13 +33,14 @@ record KeysRoute(KeysHandler keys, V2Rights rights, V3Admission v3) implements R
     public void serve(Exchange exchange) {
         String written = exchange.path().substring(PREFIX.length());
         Key key = Key.of(written);
-        keys.serve(v3.keyspace(exchange, key), key, new Rules(rights, Callers.of(exchange), written, key), exchange);
+        keys.serve(
+                v3.keyspace(exchange, key), key, new Rules(rights, CallerLookup.of(exchange), written, key), exchange);
     }
 
     @Override
     public boolean mayWrite(Exchange exchange) {
         String written = exchange.path().substring(PREFIX.length());
-        return rights.allows(Callers.of(exchange), new Need.Write(written, Key.of(written), false, null));
+        return rights.allows(CallerLookup.of(exchange), new Need.Write(written, Key.of(written), false, null));
     }
 
     @Override

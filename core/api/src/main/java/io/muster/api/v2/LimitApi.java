@@ -1,7 +1,7 @@
 package io.muster.api.v2;
 
 import io.javalin.http.Context;
-import io.muster.api.clients.Callers;
+import io.muster.api.clients.CallerLookup;
 import io.muster.api.v2.MessageRoutes.Denial;
 import io.muster.common.admission.Audience;
 import io.muster.common.cluster.Feature;
@@ -71,7 +71,7 @@ record LimitApi(
                     "request limits need cluster version " + Feature.CLIENT_RECORD.version() + ", but the cluster has "
                             + version + "; upgrade and start all members, without --max-cluster-version");
         }
-        if (!hasUsers() && Callers.of(exchange).sender().certificateNames().contains(name)) {
+        if (!hasUsers() && CallerLookup.of(exchange).sender().certificateNames().contains(name)) {
             throw new Denial(
                     409, name + " is the name in your own certificate; set its limit with another certificate");
         }
@@ -98,7 +98,7 @@ record LimitApi(
             throw new Denial(400, "invalid name; " + objection.get());
         }
         // Without authentication, every other client is an administrator.
-        for (String own : Callers.of(exchange).sender().certificateNames()) {
+        for (String own : CallerLookup.of(exchange).sender().certificateNames()) {
             if (!hasUsers() && limits().containsKey(own)) {
                 throw new Denial(
                         403, own + " has a request limit, so it cannot change limits; use another certificate");

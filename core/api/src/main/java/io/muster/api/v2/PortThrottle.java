@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.api.Dialect;
 import io.muster.api.clients.Caller;
-import io.muster.api.clients.Callers;
+import io.muster.api.clients.CallerLookup;
 import io.muster.api.console.ConsoleRoutes;
 import io.muster.api.keys.TtlRefresh;
 import io.muster.common.admission.Audience;
@@ -78,7 +78,7 @@ final class PortThrottle {
             route.serve(exchange);
             return;
         }
-        Caller caller = Callers.of(exchange);
+        Caller caller = CallerLookup.of(exchange);
         String loggedIn = route instanceof ConsoleRoutes ? pageUser.apply(exchange) : "";
         Caller acting = loggedIn.isEmpty() ? caller : caller.as(loggedIn);
         if (!throttle.appliesTo(acting.sender(), acting.provenName())

@@ -1,6 +1,6 @@
 package io.muster.api.v2;
 
-import io.muster.api.clients.Callers;
+import io.muster.api.clients.CallerLookup;
 import io.muster.api.clients.ClientTracker;
 import io.muster.api.console.ClientsConsole;
 import io.muster.api.keys.ClientSettings;
@@ -93,15 +93,16 @@ final class RequestDispatcher extends EntryHandler {
         audit.begin(exchange);
         // The v3 port counts the calls of these routes, because only it knows their users.
         if (exchange.route().audience() != Audience.V3_USERS) {
-            clients.routed(exchange, Callers::userOf);
+            clients.routed(exchange, CallerLookup::userOf);
         }
     }
 
     @Override
     protected void serve(Exchange exchange, RouteHandler route) {
         clients.served(exchange);
-        Optional<Forbidden> refusal =
-                isAdminPage(exchange) ? rights.check(Callers.of(exchange), new Need.Certificate()) : Optional.empty();
+        Optional<Forbidden> refusal = isAdminPage(exchange)
+                ? rights.check(CallerLookup.of(exchange), new Need.Certificate())
+                : Optional.empty();
         refusal.ifPresentOrElse(reason -> reason.send(exchange), () -> limits.serve(exchange, route));
     }
 

@@ -3,7 +3,7 @@ package io.muster.api.v2;
 import com.google.protobuf.ByteString;
 import io.muster.api.Passwords;
 import io.muster.api.clients.Caller;
-import io.muster.api.clients.Callers;
+import io.muster.api.clients.CallerLookup;
 import io.muster.http.server.Exchange;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Keyspace;
@@ -27,9 +27,9 @@ record V3Admission(MemberStores member, BooleanSupplier servesV3, Passwords pass
     /// The keyspace for the write of a request to `/v2/keys`.
     Keyspace keyspace(Exchange exchange, Key key) {
         return switch (exchange.request().getMethod()) {
-            case "PUT" -> keyspace(exchange.request(), Callers.of(exchange), key);
+            case "PUT" -> keyspace(exchange.request(), CallerLookup.of(exchange), key);
             // The new key's name is a number.
-            case "POST" -> keyspace(exchange.request(), Callers.of(exchange), key.child("0"));
+            case "POST" -> keyspace(exchange.request(), CallerLookup.of(exchange), key.child("0"));
             default -> member.keyspace();
         };
     }

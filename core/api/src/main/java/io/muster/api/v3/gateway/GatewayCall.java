@@ -1,7 +1,7 @@
 package io.muster.api.v3.gateway;
 
 import com.google.protobuf.Message;
-import io.muster.api.clients.Callers;
+import io.muster.api.clients.CallerLookup;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.port.PortCalls;
@@ -63,7 +63,7 @@ final class GatewayCall {
         HttpFields headers = exchange.request().getHeaders();
         this.client = new RemoteClient(
                 endPoint,
-                Callers.ofGateway(exchange.request()),
+                CallerLookup.ofGateway(exchange.request()),
                 true,
                 name -> metadata(headers, name),
                 shares,

@@ -3,7 +3,7 @@ package io.muster.api.v3.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.Message;
-import io.muster.api.clients.Callers;
+import io.muster.api.clients.CallerLookup;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.port.PortCalls;
@@ -58,7 +58,7 @@ final class WebSocketCall {
         String token = token(request, protocols);
         this.client = new RemoteClient(
                 request.getConnectionMetaData().getConnection().getEndPoint(),
-                Callers.ofGateway(request),
+                CallerLookup.ofGateway(request),
                 true,
                 name -> token != null && name.equals("authorization")
                         ? token

@@ -3,7 +3,7 @@ package io.muster.api.v3.port;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
-import io.muster.api.clients.Callers;
+import io.muster.api.clients.CallerLookup;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
@@ -90,7 +90,7 @@ final class GrpcBinding {
         EndPoint endPoint = caller.connection().getEndPoint();
         return new RemoteClient(
                 endPoint,
-                Callers.of(endPoint, caller.header()),
+                CallerLookup.of(endPoint, caller.header()),
                 false,
                 caller.header(),
                 caller.shares(),

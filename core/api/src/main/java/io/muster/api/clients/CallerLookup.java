@@ -11,8 +11,8 @@ import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the [Caller] of a request, as far as its connection and proxies tell. Its credentials are still unchecked.
-public final class Callers {
-    private Callers() {}
+public final class CallerLookup {
+    private CallerLookup() {}
 
     /// The caller as the port has identified it. On a route that identifies nobody, it has no user.
     public static Caller of(Exchange exchange) {
