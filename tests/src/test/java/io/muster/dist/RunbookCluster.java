@@ -36,7 +36,8 @@ final class RunbookCluster implements AutoCloseable {
     RunbookCluster(Path directory) throws UnusableTls {
         TestAuthority ca = new TestAuthority("ca");
         ca.write(directory.resolve("ca.crt"));
-        ca.issue("member", "EC", Instant.now().plus(Duration.ofDays(1)))
+        // The certificate is in the last quarter of its lifetime, so doctor warns of its expiry.
+        ca.issue("member", "EC", Instant.now().plus(Duration.ofHours(6)))
                 .write(directory.resolve("member.crt"), directory.resolve("member.key"), true);
         http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -60,6 +61,7 @@ final class RunbookCluster implements AutoCloseable {
         v2(first, "PUT", "/v2/auth/users/root", "{\"user\":\"root\",\"password\":\"secret\"}");
         request(first, "POST", "/v3/auth/enable", "{}", "");
         v2(first, "PUT", "/v2/auth/enable", "");
+        v2(first, "DELETE", "/v2/auth/roles/guest", "");
         write(first);
         assertIntact(machines);
     }
