@@ -45,6 +45,21 @@ class OrdinaryLoadIT {
     }
 
     @Test
+    void everyRowOfTheIdleClusterGetsAFigure() throws IOException {
+        assertFigures(new RestTrial(), "--seconds=3");
+    }
+
+    @Test
+    void listsOverTlsGetAFigure() throws IOException {
+        assertFigures(List.of(new FirstTlsTrial()), List.of("lists-tls-first"));
+    }
+
+    @Test
+    void everyRowOfTheRestoreGetsAFigure() throws IOException {
+        assertFigures(List.of(new RestoreTrial()), List.of("restore", "restore-serving"), "--scale=1");
+    }
+
+    @Test
     void secureRunUsesTlsAndSkipsPlainRows() throws IOException {
         Row puts = Row.higher("secure-puts", "acknowledged puts");
         Trial secure = new V3Trial() {

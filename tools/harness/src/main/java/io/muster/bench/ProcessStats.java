@@ -28,6 +28,11 @@ public final class ProcessStats {
         return statusBytes(pid, "VmRSS:");
     }
 
+    /// The resident memory that the process cannot share with others, in bytes.
+    public static long anonymousBytes(long pid) throws IOException {
+        return statusBytes(pid, "RssAnon:");
+    }
+
     /// The highest resident memory of the process so far, in bytes.
     public static long mostResidentBytes(long pid) throws IOException {
         return statusBytes(pid, "VmHWM:");

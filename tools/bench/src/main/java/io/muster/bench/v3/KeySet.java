@@ -45,6 +45,11 @@ public final class KeySet {
         return ByteString.copyFromUtf8("/bench/" + HexFormat.of().toHexDigits(number * 0x9E3779B1));
     }
 
+    /// The range of all keys.
+    static RangeRequest.Builder range() {
+        return RangeRequest.newBuilder().setKey(PREFIX).setRangeEnd(END);
+    }
+
     /// Writes every key once, in transactions of 100 puts.
     ///
     /// @param progress receives the number of keys written so far, after each transaction
@@ -164,8 +169,7 @@ public final class KeySet {
     /// [IllegalStateException] if a page fails, or has the wrong size or count.
     public Load.Client lister(int pageSize) {
         return new Load.Client() {
-            private final RangeRequest.Builder page =
-                    RangeRequest.newBuilder().setKey(PREFIX).setRangeEnd(END).setLimit(pageSize);
+            private final RangeRequest.Builder page = range().setLimit(pageSize);
             private int remaining = revisions.length;
             private boolean waiting;
 

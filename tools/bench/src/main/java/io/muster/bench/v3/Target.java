@@ -9,14 +9,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 /// Three members of one of the compared servers, with 100,000 keys.
 record Target(String peer, StaticCluster cluster, KeySet keys) {
     private static final int KEYS = 100_000;
     private static final int VALUE_BYTES = 256;
-    private static final Duration SETTLE_STEP = Duration.ofMillis(200);
-    private static final int SETTLE_STEPS = 50;
 
     interface Measurement {
         void take(List<Target> targets) throws IOException;
@@ -53,17 +50,7 @@ record Target(String peer, StaticCluster cluster, KeySet keys) {
         return cluster.clientUrl(cluster.leader());
     }
 
-    /// Waits for background work, which is a cost of this cluster and would disturb the next one.
     Duration settledProcessorTime() {
-        Duration used = cluster.processorTime();
-        for (int step = 0; step < SETTLE_STEPS; step++) {
-            LockSupport.parkNanos(SETTLE_STEP.toNanos());
-            Duration before = used;
-            used = cluster.processorTime();
-            if (used.minus(before).compareTo(SETTLE_STEP.dividedBy(5)) <= 0) {
-                break;
-            }
-        }
-        return used;
+        return Clusters.settledProcessorTime(cluster);
     }
 }

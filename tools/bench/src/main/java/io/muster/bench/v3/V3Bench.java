@@ -27,6 +27,8 @@ public final class V3Bench {
         trials.add(new KubernetesTrial());
         trials.add(new SteadyTrial());
         trials.add(new CountTrial());
+        trials.add(new RestTrial());
+        trials.add(new FirstTlsTrial());
         trials.add(new RollingTrial());
         trials.addAll(List.of(NewClusterTrial.values()));
         trials.addAll(List.of(StartTrial.values()));
@@ -36,6 +38,7 @@ public final class V3Bench {
         trials.add(new IdleWatchTrial());
         trials.add(new HugeStoreTrial());
         trials.add(new LargeStoreTrial());
+        trials.add(new RestoreTrial());
         trials.add(LoadTrial.v2Writes());
         trials.add(TlsTrial.warm());
         trials.add(EtcdctlTrial.bothApis());
