@@ -110,6 +110,9 @@ given_options=" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MUSTER_JAVA_OPTS:
 # The JVM refuses an archive beside the user's own AOT cache.
 case $given_options in *-XX:AOTCache* | *-XX:AOTMode* | *-XX:AOTConfiguration*) archive= ;; esac
 
+# The C library would keep free memory in up to eight arenas for each CPU of the machine, whatever a container's limit.
+limit_arenas() { export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"; }
+
 # The young generation would follow the machine's memory, and all of it becomes resident. Heap.java knows this size.
 # The JVM refuses to start with two collectors.
 case $given_options in
