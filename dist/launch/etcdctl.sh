@@ -18,7 +18,8 @@ case "$program $* " in
     add_v3
     case " $* " in *" backup "* | *"-backup-url"*) class_path="$class_path$(printf '%s:' "$home"/lib/backup/*.jar)" ;; esac
     # Only the optimizing compiler uses the CPU's instructions for SHA-256, which checks whole snapshots.
-    jvm_options="$jvm_options -XX:TieredStopAtLevel=4"
+    # Deep inlining would cost it more time than it saves.
+    jvm_options="$jvm_options -XX:TieredStopAtLevel=4 -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50"
     ;;
 esac
 

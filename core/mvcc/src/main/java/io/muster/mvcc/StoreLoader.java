@@ -9,12 +9,14 @@ import io.muster.grpc.v3.AlarmMember;
 import io.muster.grpc.v3.KeyValue;
 import io.muster.mvcc.auth.AuthState;
 import io.muster.mvcc.backend.Backend;
+import io.muster.mvcc.backend.BackendDump;
 import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.Mutation;
 import io.muster.mvcc.backend.Overlay;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.kv.HistoryLoader;
 import io.muster.mvcc.lease.Leases;
+import java.io.IOException;
 import java.util.List;
 
 /// Fills an empty backend with the content of another store, in batches of bounded size. The backend is usable only
@@ -25,15 +27,35 @@ public final class StoreLoader {
     private final Backend backend;
     private final Overlay tables;
     private final HistoryLoader history;
+    private final boolean withValues;
 
     /// @param compactRevision -1 if the store was never compacted
     public StoreLoader(Backend backend, long compactRevision) {
+        this(backend, compactRevision, true);
+    }
+
+    private StoreLoader(Backend backend, long compactRevision, boolean withValues) {
         if (backend.get(Table.META, StoredState.KEY) != null) {
             throw new IllegalArgumentException("the backend already holds a store");
         }
         this.backend = backend;
         this.tables = new Overlay(backend);
         this.history = new HistoryLoader(tables, compactRevision);
+        this.withValues = withValues;
+    }
+
+    /// A loader that leaves the table `VALUES` empty, for a dump that takes the values from their source.
+    public static StoreLoader withoutValues(Backend backend, long compactRevision) {
+        return new StoreLoader(backend, compactRevision, false);
+    }
+
+    /// Passes on the row of `VALUES` that [#put] makes of a version, if there is such a row.
+    public static void sendValue(int sub, KeyValue version, BackendDump.RowSink sink) throws IOException {
+        if (!version.getValue().isEmpty()) {
+            sink.take(
+                    HistoryLoader.valueKey(version.getModRevision(), sub),
+                    version.getValue().toByteArray());
+        }
     }
 
     /// Adds a version. Puts and deletions must come in the order of their revisions, or, if nobody will read the
@@ -86,7 +108,9 @@ public final class StoreLoader {
 
     private void writeAbove(long bytes) {
         if (tables.bytes() > bytes) {
-            backend.write(tables.mutations());
+            List<Mutation> rows = tables.mutations();
+            rows.removeIf(row -> !withValues && row.table() == Table.VALUES);
+            backend.write(rows);
             tables.clear();
         }
     }

@@ -17,13 +17,11 @@ import io.muster.mvcc.MvccView;
 import io.muster.mvcc.ReplayRows;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.Backend;
-import io.muster.mvcc.backend.BackendDump;
 import io.muster.mvcc.disk.RocksDirectory;
 import io.muster.offline.etcd.BoltFile;
 import io.muster.offline.etcd.BoltImport;
 import io.muster.offline.etcd.EtcdOrigin;
 import io.muster.storage.Scratch;
-import io.muster.storage.SnapshotContent;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -157,7 +155,6 @@ public final class BoltSnapshot implements Closeable {
         return new Status((int) hash.getValue(), totals.revision, totals.entries, db.size());
     }
 
-    /// The size with the checksum.
     /// The storage version; empty unless etcd 3.6 or later wrote the file.
     public String storageVersion() throws IOException {
         return db.find(BoltNames.META, "storageVersion", ByteString::toStringUtf8)
@@ -171,14 +168,14 @@ public final class BoltSnapshot implements Closeable {
         try (Scratch scratch = Scratch.in(room);
                 RocksDirectory directory =
                         new RocksDirectory(scratch.directory().resolve("v3"));
-                MvccView view = convert(directory)) {
+                MvccView view = BoltImport.load(db, directory.current(), this::converting)
+                        .view()) {
             return view.hashKv(revision);
         }
     }
 
-    private MvccView convert(RocksDirectory directory) throws IOException {
-        return BoltImport.load(db, directory.current(), (done, total) -> observer.at("converting", done, total))
-                .view();
+    private void converting(long done, long total) {
+        observer.at("converting", done, total);
     }
 
     /// See `BoltExport.forReplay`; empty for another file.
@@ -189,7 +186,7 @@ public final class BoltSnapshot implements Closeable {
 
     /// Fills an empty backend from a file with a [#replayLabel] and v3 data, so that the log can continue on it.
     public void loadForReplay(Backend into) throws IOException {
-        var _ = BoltImport.load(db, into, (done, total) -> observer.at("converting", done, total));
+        var _ = BoltImport.load(db, into, this::converting);
         ReplayRows rows = new ReplayRows(into);
         db.forEach(BoltNames.REPLAY, row -> {
             if (!row.key().toStringUtf8().equals(BoltNames.LABEL)) {
@@ -257,11 +254,11 @@ public final class BoltSnapshot implements Closeable {
     public void readV3(Path room, V3Target target) throws IOException {
         try (Scratch scratch = Scratch.in(room);
                 RocksDirectory directory =
-                        new RocksDirectory(scratch.directory().resolve("v3"));
-                MvccView view = convert(directory)) {
-            SnapshotContent rows = out -> BackendDump.write(view.tables(), out);
-            SnapshotFile.State observed = to -> rows.copyTo(observer.of("writing", 0, to));
-            target.take(new V3Dump(0, view.state().revision(), view.state().keys(), 0, observed));
+                        new RocksDirectory(scratch.directory().resolve("v3"))) {
+            BoltImport.dump(db, directory.current(), this::converting, dump -> {
+                SnapshotFile.State observed = to -> dump.rows().writeTo(observer.of("writing", 0, to));
+                target.take(new V3Dump(0, dump.revision(), dump.keys(), 0, observed));
+            });
         }
     }
 

@@ -8,6 +8,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,10 +36,28 @@ public final class BackendDump {
     private static final int ROW_OVERHEAD = 64;
     private static final byte[] EMPTY = {};
 
+    /// The rows of one table.
+    @FunctionalInterface
+    public interface Rows {
+        /// Passes on all rows in ascending order.
+        void sendTo(RowSink sink) throws IOException;
+    }
+
+    /// The receiver of [Rows].
+    @FunctionalInterface
+    public interface RowSink {
+        void take(byte[] key, byte[] value) throws IOException;
+    }
+
     private BackendDump() {}
 
     /// Writes and flushes the stream, and leaves it open.
     public static void write(Backend.View view, OutputStream stream) throws IOException {
+        write(view, rows(view, Table.VALUES), stream);
+    }
+
+    /// The same with another source for the table `VALUES`.
+    public static void write(Backend.View view, Rows values, OutputStream stream) throws IOException {
         Checksum checksum = new CRC32C();
         var out =
                 new DataOutputStream(new CheckedOutputStream(new BufferedOutputStream(stream, BUFFER_BYTES), checksum));
@@ -46,11 +65,8 @@ public final class BackendDump {
         out.writeInt(FORMAT);
         for (Table table : Table.values()) {
             writeRecord(out, checksum, TABLE, table.name().getBytes(StandardCharsets.US_ASCII), EMPTY);
-            try (Cursor rows = view.scan(table, EMPTY, null)) {
-                while (rows.next()) {
-                    writeRecord(out, checksum, ROW, rows.key(), rows.value());
-                }
-            }
+            Rows rows = table == Table.VALUES ? values : rows(view, table);
+            rows.sendTo((key, value) -> writeRecord(out, checksum, ROW, key, value));
         }
         writeRecord(out, checksum, END, EMPTY, EMPTY);
         out.flush();
@@ -74,11 +90,23 @@ public final class BackendDump {
         }
     }
 
+    private static Rows rows(Backend.View view, Table table) {
+        return sink -> {
+            try (Cursor rows = view.scan(table, EMPTY, null)) {
+                while (rows.next()) {
+                    sink.take(rows.key(), rows.value());
+                }
+            }
+        };
+    }
+
     private static void writeRecord(DataOutputStream out, Checksum checksum, int type, byte[] key, byte[] value)
             throws IOException {
-        out.writeByte(type);
-        out.writeInt(key.length);
-        out.writeInt(value.length);
+        out.write(ByteBuffer.allocate(1 + 2 * Integer.BYTES)
+                .put((byte) type)
+                .putInt(key.length)
+                .putInt(value.length)
+                .array());
         out.writeInt((int) checksum.getValue());
         out.write(key);
         out.write(value);

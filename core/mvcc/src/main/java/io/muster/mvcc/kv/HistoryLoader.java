@@ -39,6 +39,11 @@ public final class HistoryLoader {
         add(revision, sub, key, null, new byte[0]);
     }
 
+    /// The row key in `VALUES` for the put at a position.
+    public static byte[] valueKey(long revision, int sub) {
+        return RowKeys.change(revision, sub);
+    }
+
     /// The totals after the last change, at `leastRevision` or later.
     public Totals totals(long leastRevision) {
         long revision = Math.max(totals.revision(), Math.max(leastRevision, compactRevision));

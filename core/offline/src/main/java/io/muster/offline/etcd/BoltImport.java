@@ -8,15 +8,20 @@ import io.muster.grpc.log.StoredRole;
 import io.muster.grpc.log.StoredUser;
 import io.muster.grpc.v3.AlarmMember;
 import io.muster.grpc.v3.KeyValue;
+import io.muster.keyspace.wire.V3Dump;
 import io.muster.member.bolt.BoltNames;
 import io.muster.member.bolt.BoltRevision;
 import io.muster.mvcc.MvccStore;
+import io.muster.mvcc.MvccView;
 import io.muster.mvcc.StoreLoader;
 import io.muster.mvcc.backend.Backend;
+import io.muster.mvcc.backend.BackendDump;
+import io.muster.storage.SnapshotContent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /// Copies etcd's buckets into a v3 store: the history with its revisions, leases, users, roles and alarms. Only users,
 /// roles and alarms are held in memory.
@@ -33,6 +38,7 @@ public final class BoltImport {
     private final BoltFile db;
     private final StoreLoader loader;
     private final Progress progress;
+    private final CRC32C history = new CRC32C();
     private long revision;
     private long done;
     private long reported;
@@ -48,6 +54,19 @@ public final class BoltImport {
     /// @throws Damage if the file is malformed; the backend must then be discarded
     public static MvccStore load(BoltFile db, Backend into, Progress progress) throws IOException {
         return new BoltImport(db, new StoreLoader(into, compactRevision(db)), progress).run();
+    }
+
+    /// Passes on a dump of the store that [#load] would make. The values go straight from the file to the dump, which
+    /// saves most of the time and disk space.
+    ///
+    /// @param scratch an empty backend for the other tables
+    public static void dump(BoltFile db, Backend scratch, Progress progress, EtcdContent.V3Reader reader)
+            throws IOException {
+        BoltImport converter = new BoltImport(db, StoreLoader.withoutValues(scratch, compactRevision(db)), progress);
+        try (MvccView view = converter.run().view()) {
+            SnapshotContent rows = out -> BackendDump.write(view.tables(), converter::sendValues, out);
+            reader.read(new V3Dump(0, view.state().revision(), view.state().keys(), 0, rows::copyTo));
+        }
     }
 
     /// The index of the last log entry that etcd has recorded in the file; 0 if there is none.
@@ -113,7 +132,7 @@ public final class BoltImport {
 
     private void loadChange(BoltFile.Item item) throws IOException {
         BoltRevision position = BoltRevision.parse(item.key());
-        KeyValue version = KeyValue.parseFrom(item.value());
+        KeyValue version = parseVersion(item, history);
         require(position.main() > 0);
         revision = position.main();
         if (version.getKey().isEmpty()) {
@@ -126,6 +145,28 @@ public final class BoltImport {
             loader.put(position.sub(), version);
         }
         count(item);
+    }
+
+    private void sendValues(BackendDump.RowSink sink) throws IOException {
+        CRC32C again = new CRC32C();
+        db.forEach(BoltNames.KEY, item -> {
+            BoltRevision position = BoltRevision.parse(item.key());
+            KeyValue version = parseVersion(item, again);
+            if (!position.isDeletion()) {
+                StoreLoader.sendValue(position.sub(), version, sink);
+            }
+        });
+        if (again.getValue() != history.getValue()) {
+            throw new IOException("the snapshot has changed while it was read; stop the program that writes it, or use"
+                    + " etcdctl snapshot save");
+        }
+    }
+
+    private static KeyValue parseVersion(BoltFile.Item item, CRC32C checksum) throws InvalidProtocolBufferException {
+        checksum.update(item.key().toByteArray());
+        byte[] bytes = item.value().toByteArray();
+        checksum.update(bytes);
+        return KeyValue.parseFrom(bytes);
     }
 
     private void count(BoltFile.Item item) throws IOException {

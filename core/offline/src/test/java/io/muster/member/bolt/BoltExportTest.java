@@ -2,6 +2,8 @@ package io.muster.member.bolt;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -10,12 +12,16 @@ import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.AlarmRequest;
 import io.muster.grpc.v3.AlarmType;
 import io.muster.grpc.v3.KeyValue;
+import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.ResponseMemory;
+import io.muster.mvcc.backend.BackendDump;
+import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.MemoryBackend;
+import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.kv.EventCursor;
 import io.muster.mvcc.kv.StoredEvent;
 import io.muster.mvcc.lease.Leases;
@@ -24,6 +30,7 @@ import io.muster.offline.etcd.BoltFile;
 import io.muster.offline.etcd.BoltImport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -59,6 +66,44 @@ class BoltExportTest {
                 var _ = copy.purge();
             }
             assertEquals(content(original), content(copy), "seed " + seed);
+        }
+    }
+
+    @Test
+    void aDumpWithTheValuesOfTheFileEqualsTheDumpOfTheLoadedStore() throws IOException {
+        for (int seed = 0; seed < 12; seed++) {
+            byte[] file = RandomStore.export(new RandomStore(new Random(seed)).filled(25 * seed));
+            ByteArrayOutputStream expected = new ByteArrayOutputStream();
+            try (MvccView view = load(file).view()) {
+                BackendDump.write(view.tables(), expected);
+            }
+            ByteArrayOutputStream dumped = new ByteArrayOutputStream();
+            MemoryBackend scratch = new MemoryBackend();
+
+            try (BoltFile db = BoltFile.open(root.resolve("db"))) {
+                BoltImport.dump(db, scratch, (_, _) -> {}, dump -> dump.rows().writeTo(dumped::write));
+            }
+
+            assertArrayEquals(expected.toByteArray(), dumped.toByteArray(), "seed " + seed);
+            try (Cursor values = scratch.scan(Table.VALUES, new byte[0], null)) {
+                assertFalse(values.next(), "seed " + seed);
+            }
+        }
+    }
+
+    @Test
+    void aDumpFailsIfTheFileChangesBetweenItsPasses() throws IOException {
+        byte[] before = fileWithValue("first");
+        Path file = Files.write(root.resolve("db"), before);
+
+        try (BoltFile db = BoltFile.open(file)) {
+            var failure = assertThrows(
+                    UncheckedIOException.class,
+                    () -> BoltImport.dump(db, new MemoryBackend(), (_, _) -> {}, dump -> {
+                        Files.write(file, fileWithValue("other"));
+                        dump.rows().writeTo((_, _, _) -> {});
+                    }));
+            assertTrue(failure.toString().contains("has changed while it was read"), failure::toString);
         }
     }
 
@@ -133,6 +178,13 @@ class BoltExportTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         BoltWriter.write(content, _ -> {}, bytes::write);
         return bytes.toByteArray();
+    }
+
+    private static byte[] fileWithValue(String value) throws IOException {
+        MvccStore store = new MvccStore(new MemoryBackend());
+        var put = PutRequest.newBuilder().setKey(ZERO).setValue(ByteString.copyFromUtf8(value));
+        var _ = RandomStore.apply(store, V3Command.newBuilder().setPut(put));
+        return RandomStore.export(store);
     }
 
     private MvccStore load(byte[] bytes) throws IOException {
