@@ -15,7 +15,7 @@
 
   <properties>
     <image>${project.build.directory}/muster</image>
-    <grpc.only>io.grpc,io.netty,com.google.guava,com.google.code.gson</grpc.only>
+    <grpc.only>io.netty,com.google.code.gson</grpc.only>
     <backup.only>software.amazon,org.apache.httpcomponents,org.reactivestreams,org.bouncycastle</backup.only>
     <fleet.only>fleet,jetty-unixdomain-server,dbus-java-core,locksmith</fleet.only>
   </properties>

@@ -223,10 +223,6 @@
                       <shadedPattern>io.muster.shaded.io.github.bucket4j.</shadedPattern>
                     </relocation>
                     <relocation>
-                      <pattern>io.grpc.</pattern>
-                      <shadedPattern>io.muster.shaded.io.grpc.</shadedPattern>
-                    </relocation>
-                    <relocation>
                       <pattern>io.javalin.</pattern>
                       <shadedPattern>io.muster.shaded.io.javalin.</shadedPattern>
                     </relocation>

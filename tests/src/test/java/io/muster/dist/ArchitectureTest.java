@@ -121,7 +121,8 @@ class ArchitectureTest {
     @Test
     void librariesStayInTheirPackages() {
         forbid(not(in("consensus")), resideInAnyPackage("io.microraft.."));
-        forbid(not(in("grpc", "grpc-messages")), resideInAnyPackage("io.grpc..", "io.netty.."));
+        forbid(not(in("grpc")), resideInAnyPackage("io.netty.."));
+        forbid(not(in("grpc-messages")), resideInAnyPackage("io.grpc.."));
         forbid(not(resideInAnyPackage("io.muster.cloudconfig", "io.muster.etcdctl")), resideInAnyPackage("org.yaml.."));
         forbid(not(V3_DISK), resideInAnyPackage("org.rocksdb.."));
         forbid(STORES, V3_DISK.or(resideInAnyPackage("org.slf4j..")));
