@@ -31,7 +31,7 @@ public final class PartMemory {
         this.scheduler = scheduler;
     }
 
-    /// The memory of one response, which has at most one part at a time.
+    /// The memory of one part.
     final class Claim {
         private long held;
         private long wanted;
@@ -125,6 +125,11 @@ public final class PartMemory {
 
     Claim claim() {
         return new Claim();
+    }
+
+    /// Whether a part may be loaded before its client needs it.
+    synchronized boolean isPlentiful() {
+        return waiting.isEmpty() && budget.used() < budget.most() / 4;
     }
 
     /// Makes a change under the lock, and then starts the loads that fit.

@@ -75,13 +75,62 @@ class StreamedResponseTest implements PartReader {
         assertEquals(0, budget.used());
     }
 
+    @Test
+    void nextPartIsReadAheadWhileMemoryIsPlentiful() {
+        Budget plenty = new Budget("parts", 8 * VALUE_BYTES);
+        try (StreamedResponse response = open(RANGE, new PartMemory(plenty, Scheduler.SYSTEM))) {
+            assertEquals(Optional.empty(), await(response.load()));
+            ByteString all = ByteString.EMPTY;
+            for (int part = 0; part < 3; part++) {
+                all = all.concat(response.next(Integer.MAX_VALUE));
+            }
+            assertTrue(response.isComplete());
+            assertEquals(RANGE.whole().toByteString(), all);
+        }
+        assertEquals(0, plenty.used());
+    }
+
+    @Test
+    void stalledClientAlsoLosesThePartThatWasReadAhead() {
+        Budget plenty = new Budget("parts", 8 * VALUE_BYTES);
+        PartMemory shared = new PartMemory(plenty, Scheduler.SYSTEM);
+        Outline<RangeResponse> large = NumberedKeys.range(1, 10 * VALUE_BYTES);
+        try (StreamedResponse stalled = open(RANGE, shared);
+                StreamedResponse healthy = open(large, shared)) {
+            assertEquals(Optional.empty(), await(stalled.load()));
+            ByteString first = stalled.next(100);
+            assertTrue(plenty.used() > 2 * VALUE_BYTES);
+
+            assertEquals(large.whole().toByteString(), readAll(healthy));
+            assertEquals(0, plenty.used());
+            assertEquals(RANGE.whole().toByteString(), first.concat(readAll(stalled)));
+        }
+    }
+
+    @Test
+    void failureOfAReadAheadIsReportedWhenTheClientReachesIt() {
+        Budget plenty = new Budget("parts", 8 * VALUE_BYTES);
+        try (StreamedResponse response =
+                open(NumberedKeys.range(3, VALUE_BYTES, 1), new PartMemory(plenty, Scheduler.SYSTEM))) {
+            assertEquals(Optional.empty(), await(response.load()));
+            assertFalse(response.next(Integer.MAX_VALUE).isEmpty());
+
+            assertEquals(Optional.of(V3Error.CORRUPT), await(response.load()));
+        }
+        assertEquals(0, plenty.used());
+    }
+
     @Override
     public <T> CompletableFuture<Result<T>> readPart(Supplier<Result<T>> read) {
         return CompletableFuture.completedFuture(read.get());
     }
 
     private StreamedResponse open(Outline<RangeResponse> outline) {
-        return new StreamedResponse(new V3Reply<>(outline, released::incrementAndGet), Encoding.PROTOBUF, memory, this);
+        return open(outline, memory);
+    }
+
+    private StreamedResponse open(Outline<RangeResponse> outline, PartMemory parts) {
+        return new StreamedResponse(new V3Reply<>(outline, released::incrementAndGet), Encoding.PROTOBUF, parts, this);
     }
 
     private static ByteString readAll(StreamedResponse response) {
