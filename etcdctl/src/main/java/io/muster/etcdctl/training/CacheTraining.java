@@ -31,6 +31,7 @@ final class CacheTraining {
     private static final Duration PHASE_LIMIT = Duration.ofSeconds(15);
     private static final int CLIENTS = 8;
     private static final int ROUNDS = 125;
+    private static final int ROUNDS_PER_LIST = 64;
 
     private final TrainedCluster cluster;
     private final SSLContext tls;
@@ -108,11 +109,15 @@ final class CacheTraining {
         int member = number % 4 == 3 ? 1 : 0;
         try (V3Channel channel = connect(member, number % 4 == 2)) {
             TrainingClient client = new TrainingClient(channel, http, cluster.clientUrl(member, false), number);
+            TrainingLists lists = new TrainingLists(channel, number);
             if (number % CLIENTS < CLIENTS / 2) {
                 watch(channel, TrainingClient.PREFIX + number + "/", number % 2 == 0);
             }
             for (int round = 0; round < ROUNDS && System.nanoTime() - end < 0; round++) {
                 client.round();
+                if (round % ROUNDS_PER_LIST == number % CLIENTS) {
+                    lists.run();
+                }
             }
         }
         return true;
