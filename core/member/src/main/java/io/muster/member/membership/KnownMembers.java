@@ -24,6 +24,7 @@ import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// The members as this member knows them. The keyspace is more recent than the data directory, which holds
 /// the members at the first start.
@@ -46,6 +47,11 @@ public final class KnownMembers implements ClusterView {
     private final LongSupplier history;
     private volatile Function<String, Optional<String>> sides = _ -> Optional.empty();
     private volatile UnaryOperator<String> clients = _ -> "";
+
+    // Several tasks ask for the members at every tick.
+    private volatile @Nullable Listing listing;
+
+    private record Listing(ClusterMembers stored, boolean leaving, List<MemberInfo> members) {}
 
     KnownMembers(
             MemberIdentity identity,
@@ -84,6 +90,16 @@ public final class KnownMembers implements ClusterView {
     @Override
     public List<MemberInfo> members() {
         ClusterMembers stored = store.members();
+        boolean leaving = !leftBehind.isEmpty() && leavingOthers.getAsBoolean();
+        Listing last = listing;
+        if (last == null || last.leaving() != leaving || !last.stored().equals(stored)) {
+            last = new Listing(stored, leaving, list(stored, leaving));
+            listing = last;
+        }
+        return last.members();
+    }
+
+    private List<MemberInfo> list(ClusterMembers stored, boolean leaving) {
         Map<Long, MemberInfo> members = new TreeMap<>(Long::compareUnsigned);
         for (MemberInfo known : born()) {
             if (!stored.removed().contains(known.id())) {
@@ -92,7 +108,7 @@ public final class KnownMembers implements ClusterView {
         }
         members.putAll(stored.present());
         // If it is a copy, a call would tell them its address, where they would then hear that they were removed.
-        if (!leftBehind.isEmpty() && leavingOthers.getAsBoolean()) {
+        if (leaving) {
             leftBehind.forEach(former -> members.remove(former.id()));
         }
         return List.copyOf(members.values());

@@ -12,7 +12,9 @@ import io.muster.member.cluster.SpareTurns;
 import io.muster.member.cluster.TurnMessages.TurnReply;
 import io.muster.member.cluster.TurnMessages.TurnReport;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +27,9 @@ public final class WaitingSpares {
     private final Scheduler scheduler;
     private final KnownMembers known;
     private final Absences absences;
+
+    // The keys of the voters' URLs at the last tick, which would otherwise be hashed at every tick.
+    private Map<List<String>, Long> voterKeys = Map.of();
 
     WaitingSpares(MembershipTasks.Setup setup, KnownMembers known, Absences absences) {
         this.setup = setup;
@@ -57,14 +62,15 @@ public final class WaitingSpares {
         MemberPlan plan = setup.store().cluster().plan();
         Set<Long> voters = engine.group().voters();
         Map<Long, Duration> absent = absences.ofMembers();
-        Set<Long> keys = new HashSet<>();
+        Map<List<String>, Long> hashed = new HashMap<>();
         long newcomerKey = 0;
         boolean complete = !engine.group().changing();
         for (MemberInfo member : known.members()) {
             long id = member.id();
             if (voters.contains(id)) {
-                long key = SpareTurns.keyOf(member.peerUrls());
-                keys.add(key);
+                Long last = voterKeys.get(member.peerUrls());
+                long key = last == null ? SpareTurns.keyOf(member.peerUrls()) : last;
+                hashed.put(member.peerUrls(), key);
                 newcomerKey = id == plan.newcomer() ? key : newcomerKey;
                 complete &= id == self || (setup.links().isConnected(id) && !absent.containsKey(id));
             } else if (!member.learner()) {
@@ -72,6 +78,8 @@ public final class WaitingSpares {
                 complete &= absences.ofNewcomer(id).compareTo(JoinRules.NEWCOMER_TIMEOUT) >= 0;
             }
         }
+        voterKeys = hashed;
+        Set<Long> keys = new HashSet<>(hashed.values());
         complete &= keys.size() == voters.size()
                 && voters.size() >= plan.target(known.founders().size());
         return new SpareTurns.View(term, complete, keys, newcomerKey == 0 ? 0 : plan.newcomer(), newcomerKey);

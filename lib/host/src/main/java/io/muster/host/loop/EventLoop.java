@@ -12,7 +12,7 @@ public interface EventLoop {
     /// Runs a task after a delay.
     void schedule(Runnable task, long delayNanos);
 
-    /// Runs a task repeatedly, first after one pause.
+    /// Runs a task repeatedly, first after at most one pause.
     default void repeat(Runnable task, Duration pause) {
         schedule(
                 () -> {
