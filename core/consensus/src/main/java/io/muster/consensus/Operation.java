@@ -53,6 +53,8 @@ public sealed interface Operation permits Operation.NewTerm, Operation.Batch, Gr
         private static final int KEPT_DECODED_BYTES = 4 << 20;
 
         private final byte[] encoded;
+        private final long origin;
+        private final long number;
 
         // Kept from the creation of the batch until it is applied, so that only followers decode it.
         private @Nullable List<Command> commands;
@@ -60,6 +62,9 @@ public sealed interface Operation permits Operation.NewTerm, Operation.Batch, Gr
         private Batch(byte[] encoded, @Nullable List<Command> commands) {
             this.encoded = encoded;
             this.commands = commands;
+            ByteBuffer header = ByteBuffer.wrap(encoded);
+            this.origin = header.getLong(1);
+            this.number = header.getLong(9);
         }
 
         /// A batch of commands from clients.
@@ -105,11 +110,11 @@ public sealed interface Operation permits Operation.NewTerm, Operation.Batch, Gr
         }
 
         public long origin() {
-            return ByteBuffer.wrap(encoded).getLong(1);
+            return origin;
         }
 
         public long number() {
-            return ByteBuffer.wrap(encoded).getLong(9);
+            return number;
         }
 
         public Instant time() {

@@ -189,8 +189,9 @@ final class RecordCodec {
 
     private static int checksum(ByteBuffer buffer, int start, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(buffer.slice(start, 4));
-        crc.update(buffer.slice(start + 8, HEADER - 8 + length));
+        ByteBuffer record = buffer.slice(start, HEADER + length);
+        crc.update(record.limit(4));
+        crc.update(record.limit(HEADER + length).position(8));
         return (int) crc.getValue();
     }
 }

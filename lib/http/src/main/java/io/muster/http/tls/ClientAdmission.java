@@ -56,7 +56,8 @@ public final class ClientAdmission {
 
     /// The client's verified certificate; empty when it sent none, or one that is not valid.
     public static Optional<X509Certificate> certificate(EndPoint endPoint) {
-        return chain(endPoint).stream().findFirst();
+        List<X509Certificate> chain = chain(endPoint);
+        return chain.isEmpty() ? Optional.empty() : Optional.of(chain.getFirst());
     }
 
     /// That certificate, and the CAs that the client has sent with it.
