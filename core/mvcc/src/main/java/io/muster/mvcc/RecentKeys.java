@@ -48,10 +48,10 @@ final class RecentKeys implements TableReader {
             // The keys of a large delete would push out the rows that are in use.
             boolean keepsDeletions = mutations.size() <= MAX_ROWS_WITH_DELETIONS;
             for (Mutation mutation : mutations) {
-                if (keepsDeletions
-                        || mutation.value() != null
-                        || cached(writes, mutation.table(), mutation.key()) != null) {
-                    remember(writes, mutation.table(), mutation.key(), mutation.value());
+                RowCache cache = cache(mutation.table());
+                if (cache != null
+                        && (keepsDeletions || mutation.value() != null || cache.get(mutation.key(), writes) != null)) {
+                    cache.put(mutation.key(), mutation.value(), writes);
                 }
             }
         }

@@ -211,6 +211,10 @@ public final class Overlay implements TableReader {
         }
 
         private @Nullable Mutation nextChange() {
+            // A delete scans ahead of its own changes, so most steps need no search.
+            if (changes.isEmpty() || Arrays.compareUnsigned(changes.lastKey(), key) < 0) {
+                return null;
+            }
             var entry = inclusive ? changes.ceilingEntry(key) : changes.higherEntry(key);
             return entry == null || (to != null && Arrays.compareUnsigned(entry.getKey(), to) >= 0)
                     ? null
