@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The bytes of one response, for a transport that takes them as fast as its client reads. They come in pieces: a part
 /// with the literal bytes around it. While memory is plentiful, the next piece is read during the sending of the
-// current
-/// piece. For one thread at a time, except [#close].
+/// current piece. For one thread at a time, except [#close].
 public final class StreamedResponse implements AutoCloseable {
     /// The beginning of a piece.
     ///
