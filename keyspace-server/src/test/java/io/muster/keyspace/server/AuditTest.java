@@ -199,6 +199,9 @@ class AuditTest {
             assertEquals("", Files.exists(file) ? gaps() : "");
             KeyspaceServer server = logs ? servers.start(place, "--audit-log=" + file) : servers.start(place);
             Eventually.await("a write", () -> servers.put(place, "/a", "1") < 300);
+            // The log lists only members that have published their names.
+            Eventually.await(
+                    "the name", () -> send("GET", "/v2/members", "").body().contains("\"name\":\"m\""));
             server.close();
         }
 
