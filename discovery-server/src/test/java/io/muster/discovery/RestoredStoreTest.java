@@ -17,6 +17,7 @@ import io.muster.offline.NewCluster;
 import io.muster.storage.DataDir;
 import io.muster.storage.History;
 import io.muster.storage.MemberIdentity;
+import io.muster.storage.Scratch;
 import io.muster.testing.Eventually;
 import io.muster.testing.OldData;
 import io.muster.testing.Ports;
@@ -142,6 +143,15 @@ class RestoredStoreTest {
         assertRefused("has the v3 data of a cluster", () -> alone("from-snapshot"));
 
         assertEquals(before, DataDir.inspect(root.resolve("from-snapshot")));
+    }
+
+    @Test
+    void killedRestoreYieldsNoEmptyStore() throws Exception {
+        var _ = Scratch.in(root.resolve("service"));
+
+        assertRefused("Repeat the restore", () -> alone("service"));
+
+        assertFalse(DataDir.isOurs(root.resolve("service")));
     }
 
     @Test

@@ -106,9 +106,7 @@ final class DataDirCommands {
     ExitCode restore(NewCluster cluster, DataDirPaths to, SnapshotFile.Content file, OptionalLong bump)
             throws CommandFailure {
         try {
-            if (replace) {
-                NewCluster.prepareReplacement(to.data());
-            }
+            prepare(to);
             begin(cluster, to, file.image(), file.v3().orElse(null), bump);
             warnOfRevocations(cluster, file.image());
             return ExitCode.OK;
@@ -143,7 +141,7 @@ final class DataDirCommands {
         if (replace) {
             NewCluster.prepareReplacement(to.data());
         } else {
-            NewCluster.requireUnused(to.data(), to.wal());
+            NewCluster.prepare(to.data(), to.wal());
         }
     }
 

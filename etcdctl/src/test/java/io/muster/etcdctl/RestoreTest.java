@@ -2,14 +2,17 @@ package io.muster.etcdctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.offline.etcd.EtcdOrigin;
 import io.muster.storage.DataDir;
 import io.muster.storage.DataSettings;
 import io.muster.storage.Retention;
+import io.muster.storage.Scratch;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.net.URI;
@@ -87,6 +90,22 @@ class RestoreTest {
         assertContinuesAfter(before);
         assertEquals(node, get("/v2/keys/d/a").body());
         assertTrue(v3("range", "{\"key\":\"YQ==\"}").contains("a2VwdA=="));
+    }
+
+    @Test
+    void killedRestoreKeepsTheMemberFromStartingUntilItIsRepeated() throws Exception {
+        startOriginal();
+        ok("snapshot", "save", path("keys.db"), "--endpoints", url);
+        stop();
+        Path leftover = Scratch.in(root.resolve("restored")).directory();
+
+        StartFailure refused = assertThrows(StartFailure.class, () -> start("restored"));
+        assertTrue(String.valueOf(refused.getMessage()).contains("Repeat the restore"), refused::getMessage);
+
+        assertEquals(0, restore("restored").exitCode());
+        assertTrue(Files.notExists(leftover));
+        start("restored");
+        assertEquals("1\n", ok("get", "/d/a"));
     }
 
     @Test

@@ -221,8 +221,13 @@ public final class NewCluster {
         }
     }
 
-    /// Fails as [#begin] would if there is data already.
-    public static void requireUnused(Path dataDir, @Nullable Path walDir) throws IOException {
+    /// Fails as [#begin] would if there is data already, and frees the space of earlier attempts.
+    public static void prepare(Path dataDir, @Nullable Path walDir) throws IOException {
+        requireUnused(dataDir, walDir);
+        StoppedDir.deleteKilledRestores(dataDir);
+    }
+
+    private static void requireUnused(Path dataDir, @Nullable Path walDir) throws IOException {
         if (DataDir.isOurs(dataDir) || !files(MemberDir.in(dataDir), 3).isEmpty()) {
             throw exists(dataDir);
         }

@@ -9,11 +9,13 @@ import java.util.stream.Stream;
 
 /// A data directory inside a server's own, in which the server restores a member before it may use it.
 public record StagingDir(DataSettings data) {
+    static final String NAME = Scratch.PREFIX + "restore";
+
     // Lists the files that an installation puts into a separate WAL directory, before the member arrives.
     private static final String LOG_FILES = "log-files";
 
     public Path path() {
-        return data.dataDir().resolve(Scratch.PREFIX + "restore");
+        return data.dataDir().resolve(NAME);
     }
 
     /// Creates it, without the content of an earlier attempt.

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +109,22 @@ public final class StoppedDir implements AutoCloseable {
         }
     }
 
+    /// Deletes what killed restores have left in a directory without a member, and leaves a server's own files alone.
+    public static void deleteKilledRestores(Path dataDir) throws IOException {
+        for (Path file : killedRestores(dataDir)) {
+            Directories.delete(file);
+        }
+    }
+
+    // The server repeats its own restore.
+    private static List<Path> killedRestores(Path dataDir) throws IOException {
+        return !Files.isDirectory(dataDir) || !Files.isReadable(dataDir)
+                ? List.of()
+                : leftovers(dataDir).stream()
+                        .filter(file -> !file.endsWith(StagingDir.NAME))
+                        .toList();
+    }
+
     private static List<Path> leftovers(Path dataDir) throws IOException {
         return list(dataDir).stream()
                 .filter(file -> file.getFileName().toString().startsWith(Scratch.PREFIX))
@@ -195,15 +212,13 @@ public final class StoppedDir implements AutoCloseable {
         return backups;
     }
 
-    /// Fails if a command was killed in [#replace] between the two members, which leaves a directory that looks new.
+    /// Fails if a command was killed before its new member arrived, which leaves a directory that looks new.
     ///
     /// @throws UnusableDataDir with the ways to continue
-    public static void checkReplacementEnded(DataSettings data) throws IOException {
-        Path dataDir = data.dataDir();
-        // The server repeats its own restore, and continues a migration.
-        if (!Files.isDirectory(dataDir)
-                || !Files.isReadable(dataDir)
-                || leftovers(dataDir).stream().allMatch(new StagingDir(data).path()::equals)
+    public static void checkRestoreEnded(Path dataDir, @Nullable Path walDir) throws IOException {
+        List<Path> killed = killedRestores(dataDir);
+        // The server continues a migration.
+        if (killed.isEmpty()
                 || RenamePlan.isPending(dataDir)
                 || DataDir.isOurs(dataDir)
                 || MemberDir.isForeign(dataDir)) {
@@ -214,8 +229,11 @@ public final class StoppedDir implements AutoCloseable {
             throw new UnusableDataDir("a restore or recovery of " + dataDir + " was interrupted, and left no member."
                     + " Repeat the restore, or return to the previous data: move the content of " + previous.get()
                     + " back into " + dataDir
-                    + (data.walDir() == null ? "" : ", and do the same in " + data.walDir()));
+                    + (walDir == null ? "" : ", and do the same in " + walDir));
         }
+        throw new UnusableDataDir("a restore into " + dataDir + " was interrupted or is still running."
+                + " Repeat the restore, or to start without its data, delete "
+                + killed.stream().map(Path::toString).collect(Collectors.joining(" and ")));
     }
 
     /// Moves a removed member into a backup directory, so that a new one can start. Root may call this for any user.
@@ -298,8 +316,10 @@ public final class StoppedDir implements AutoCloseable {
                 return false;
             }
         }
+        // After a crash, the next start deletes this folder. Any other name would pass for a killed restore.
+        Path staging = dataDir.resolve(StagingDir.NAME);
         try (var _ = new StoppedDir(dataDir);
-                Scratch trash = Scratch.in(dataDir)) {
+                Scratch trash = new Scratch(Files.createDirectories(staging), dataDir, /* isTargetNew= */ false)) {
             new MemberDir.Move(MemberDir.in(dataDir), MemberDir.in(trash.directory())).perform();
             for (Path file : walDir == null || !Files.exists(walDir) ? List.<Path>of() : list(walDir)) {
                 if (file.getFileName().toString().matches("\\p{XDigit}{16}\\.log")) {

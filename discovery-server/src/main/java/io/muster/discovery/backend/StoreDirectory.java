@@ -47,6 +47,7 @@ final class StoreDirectory {
                 if (wanted.members().size() == 1) {
                     requireNoEarlierData(dataDir);
                 }
+                StoppedDir.checkRestoreEnded(dataDir, null);
             } else if (DirectoryChecksums.isUnused(dataDir)) {
                 adopt(dataDir, wanted);
             } else if (found.get().clusterId() != wanted.clusterId()) {

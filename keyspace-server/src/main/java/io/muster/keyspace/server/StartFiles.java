@@ -70,7 +70,7 @@ record StartFiles(ServerConfig config) {
     /// @return whether its data is to be set aside unread
     boolean checkMarks() throws StartFailure {
         try {
-            StoppedDir.checkReplacementEnded(config.data());
+            StoppedDir.checkRestoreEnded(config.dataDir(), config.data().walDir());
         } catch (UnusableDataDir e) {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
