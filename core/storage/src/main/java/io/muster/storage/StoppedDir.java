@@ -229,10 +229,12 @@ public final class StoppedDir implements AutoCloseable {
             throw new UnusableDataDir("a restore or recovery of " + dataDir + " was interrupted, and left no member."
                     + " Repeat the restore, or return to the previous data: move the content of " + previous.get()
                     + " back into " + dataDir
-                    + (walDir == null ? "" : ", and do the same in " + walDir));
+                    + (walDir == null ? "" : ", and do the same in " + walDir + " if it has such a directory"));
         }
         throw new UnusableDataDir("a restore into " + dataDir + " was interrupted or is still running."
-                + " Repeat the restore, or to start without its data, delete "
+                // A plain restore refuses the log that the first attempt may have written.
+                + (walDir == null ? " Repeat the restore" : " Repeat the restore with --replace")
+                + ", or to start without its data, delete "
                 + killed.stream().map(Path::toString).collect(Collectors.joining(" and ")));
     }
 

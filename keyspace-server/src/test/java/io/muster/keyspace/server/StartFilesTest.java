@@ -53,6 +53,20 @@ class StartFilesTest {
     }
 
     @Test
+    void aKilledRestoreWithASeparateLogNamesReplace(@TempDir Path root) throws Exception {
+        Path leftover = Files.createDirectories(root.resolve("data/.unfinished-1"));
+        ServerConfig config = ServerConfig.parse(
+                List.of("--data-dir=" + root.resolve("data"), "--wal-dir=" + root.resolve("wal")), Map.of());
+
+        StartFailure failure = assertThrows(StartFailure.class, new StartFiles(config)::checkMarks);
+        assertTrue(String.valueOf(failure.getMessage()).contains("Repeat the restore with --replace"));
+        assertTrue(String.valueOf(failure.getMessage()).endsWith("delete " + leftover));
+
+        Files.delete(leftover);
+        assertFalse(new StartFiles(config).checkMarks());
+    }
+
+    @Test
     void aMemberThatIsSetAsideIsNotTakenForAKilledReplacement(@TempDir Path data) throws Exception {
         ServerConfig config = ServerConfig.parse(List.of("--data-dir=" + data), Map.of());
         DataDir.open(data, null, new MemberIdentity(1, 2, List.of(config.member(2))))
