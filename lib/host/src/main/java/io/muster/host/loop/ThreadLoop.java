@@ -2,12 +2,7 @@ package io.muster.host.loop;
 
 import io.muster.common.thread.Borrower;
 import io.muster.common.thread.LoopOwner;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -20,7 +15,6 @@ final class ThreadLoop implements EventLoop {
 
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final PriorityQueue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos));
-    private final Map<Duration, List<Runnable>> repeated = new HashMap<>();
     private final Consumer<Throwable> onFault;
     private final Thread thread;
     private final LoopOwner owner = new LoopOwner(new Tasks());
@@ -55,18 +49,6 @@ final class ThreadLoop implements EventLoop {
         } else {
             execute(() -> add(timer));
         }
-    }
-
-    // Tasks with the same pause share a timer, because waking up costs an idle process more than most tasks do.
-    @Override
-    public void repeat(Runnable task, Duration pause) {
-        execute(() -> {
-            List<Runnable> group = repeated.computeIfAbsent(pause, _ -> new ArrayList<>());
-            group.add(task);
-            if (group.size() == 1) {
-                scheduleGroup(group, pause.toNanos());
-            }
-        });
     }
 
     @Override
@@ -133,17 +115,6 @@ final class ThreadLoop implements EventLoop {
     private void fail(Throwable fault) {
         stopNow();
         onFault.accept(fault);
-    }
-
-    private void scheduleGroup(List<Runnable> group, long pauseNanos) {
-        schedule(
-                () -> {
-                    for (int i = 0; i < group.size() && !stopped; i++) {
-                        group.get(i).run();
-                    }
-                    scheduleGroup(group, pauseNanos);
-                },
-                pauseNanos);
     }
 
     private void add(Timer timer) {

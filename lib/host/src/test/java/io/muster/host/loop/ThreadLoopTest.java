@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.common.thread.Borrower;
 import io.muster.testing.Eventually;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -50,28 +49,6 @@ class ThreadLoopTest {
         for (int i = 0; i < 100; i++) {
             assertEquals("lent", threadOfTask(false).getName());
         }
-    }
-
-    @Test
-    void tasksWithTheSamePauseRunTogetherUntilTheLoopStops() throws Exception {
-        List<String> runs = new ArrayList<>();
-        CompletableFuture<Thread> stopped = new CompletableFuture<>();
-        loop.repeat(
-                () -> {
-                    runs.add("first");
-                    if (runs.size() > 4) {
-                        loop.stopNow();
-                        stopped.complete(Thread.currentThread());
-                    }
-                },
-                Duration.ofMillis(1));
-        loop.repeat(() -> runs.add("rare"), Duration.ofDays(1));
-        loop.repeat(() -> runs.add("second"), Duration.ofMillis(1));
-
-        loop.start();
-        await(stopped).join();
-
-        assertEquals(List.of("first", "second", "first", "second", "first"), runs);
     }
 
     @Test
