@@ -31,13 +31,15 @@ final class GrpcServer {
     void accept(GrpcConnection connection, byte[] first) {
         GrpcPort.Limits own = limits.within(connection.shares);
         var channel = new EndPointChannel(connection, first, opened -> new ConnectionGuard(opened, own, calls));
-        var _ = loops.register(channel).addListener(registered -> {
+        // The listener comes first, so that a drain finds every channel that has begun to serve calls.
+        var registration = channel.newPromise().addListener(registered -> {
             channels.add(channel);
             var _ = channel.closeFuture().addListener(_ -> channels.remove(channel));
             if (closing || !registered.isSuccess()) {
                 connection.close();
             }
         });
+        var _ = loops.register(registration);
     }
 
     void drain() {
