@@ -23,7 +23,9 @@ class TotalLossIT extends OnSystemdMachines {
     private static final int SIZE = 3;
     private static final Duration DEFAULT_LAG = Duration.ofSeconds(10);
     private static final String DATA = "cd /var/lib/etcd2/member && cat wal/* | sha256sum";
-    private static final String IDENTITY = "etcdctl member list | sed 's/ isLeader.*//' | sort";
+    // A busy machine exceeds the default timeout of one second, and a pipe would hide that failure.
+    private static final String IDENTITY =
+            RebootCheck.ETCDCTL + " member list >/tmp/members && sed 's/ isLeader.*//' /tmp/members | sort";
 
     @TempDir
     private Path directory;
