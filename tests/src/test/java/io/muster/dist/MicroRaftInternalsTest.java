@@ -41,7 +41,7 @@ class MicroRaftInternalsTest {
                         handle/1 hasEntry/1 hasThirdMember/0 heartbeatReceived/2 install/1 isCandidate/0
                         isHandingOver/0 isLeader/0 isOneOfTwo/0 isTerminated/0 isVoter/0
                         lastApplied/0 lastIndex/0 lastResponse/1 lastTerm/0 leader/0 leaderHeartbeatReceived/1
-                        matchIndex/1 metaAt/1 models/0 node/0 operation/1 otherVoters/0 progress/0 resumeAfter/2
+                        matchIndex/1 metaAt/1 models/0 node/0 operation/1 otherVoters/0 progress/1 resumeAfter/2
                         role/0 runPreVote/0 self/0 sendFromTheBeginning/1 setSnapshot/2 snapshot/0 snapshotIndex/0
                         status/1 term/0 termOf/1 truncateFrom/1 vote/0
                         """),

@@ -89,8 +89,7 @@ final class EngineNode {
         }
     }
 
-    /// The index of the last entry, or of the snapshot when no entry follows it. May be called from any
-    /// thread.
+    /// The index of the last entry, or of the snapshot when no entry follows it.
     long lastIndex() {
         return log().lastLogOrSnapshotIndex();
     }
@@ -99,6 +98,7 @@ final class EngineNode {
         return log().lastLogOrSnapshotEntry().getTerm();
     }
 
+    /// May be called from any thread.
     long snapshotIndex() {
         return log().snapshotIndex();
     }
@@ -294,10 +294,12 @@ final class EngineNode {
     }
 
     /// The progress of the log. May be called from any thread; the numbers may be a moment apart.
-    RaftProgress progress() {
+    ///
+    /// @param lastIndex the end of this member's log
+    RaftProgress progress(long lastIndex) {
         Map<Long, Long> matched = new HashMap<>();
         if (isLeader()) {
-            matched.put(MemberEndpoint.idOf(node.getLocalEndpoint()), lastIndex());
+            matched.put(MemberEndpoint.idOf(node.getLocalEndpoint()), lastIndex);
             for (RaftEndpoint other : state().remoteMembers()) {
                 long match = matchIndex(other);
                 if (match >= 0) {

@@ -29,6 +29,7 @@ final class EngineStore implements RaftStore {
     private final DiskWait wait;
     private long loggedApplied;
     private long firstUnflushed = Long.MAX_VALUE;
+    private volatile long lastEntry;
 
     /// @param applied the Raft index up to which entries are applied
     EngineStore(Storage storage, DiskWait wait, Consumer<Throwable> halt, LongSupplier applied) {
@@ -98,6 +99,7 @@ final class EngineStore implements RaftStore {
                 firstUnflushed = Math.min(firstUnflushed, entry.getIndex());
                 byte[] operation = ((Operation) entry.getOperation()).encoded();
                 log.append(new LogRecord.Entry(entry.getIndex(), entry.getTerm(), operation));
+                lastEntry = entry.getIndex();
             }
         });
     }
@@ -105,6 +107,17 @@ final class EngineStore implements RaftStore {
     @Override
     public void truncateLogEntriesFrom(long index) {
         onDisk(log -> log.append(new LogRecord.Truncated(index)));
+        lastEntry = index - 1;
+    }
+
+    /// Sets the end of the log that the engine has recovered.
+    void recoveredThrough(long index) {
+        lastEntry = index;
+    }
+
+    /// The index of the last entry that the engine has stored. A snapshot may end later. May be called from any thread.
+    long lastEntry() {
+        return lastEntry;
     }
 
     // The log before a snapshot can only go once the snapshot is durable. The storage takes care of that.

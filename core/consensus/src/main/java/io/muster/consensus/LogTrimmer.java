@@ -46,7 +46,7 @@ final class LogTrimmer {
 
     // A follower serves nobody.
     private long firstNeeded() {
-        Collection<Long> matched = node.progress().matched().values();
+        Collection<Long> matched = node.progress(node.lastIndex()).matched().values();
         return matched.isEmpty() ? Long.MAX_VALUE : Collections.min(matched);
     }
 

@@ -105,6 +105,7 @@ public final class MicroRaftEngine implements RaftEngine {
                 .setRaftNodeReportListener(machine::reported);
         this.restore = new EngineRestore(storage);
         this.node = new EngineNode(restore.begin(builder).build());
+        store.recoveredThrough(node.lastIndex());
         long committed = recovered.committed();
         // A replica that stayed ahead of the engine could not be sent to a follower that the next commit needs.
         this.start = new EngineStart(node, thread, () -> Math.max(committed, replica.appliedOnDisk()), this::halt);
@@ -173,7 +174,7 @@ public final class MicroRaftEngine implements RaftEngine {
 
     @Override
     public RaftProgress progress() {
-        return node.progress();
+        return node.progress(lastIndex());
     }
 
     @Override
@@ -224,7 +225,8 @@ public final class MicroRaftEngine implements RaftEngine {
 
     @Override
     public long lastIndex() {
-        return node.lastIndex();
+        // MicroRaft's log throws when another thread reads an entry during a change. The store sees every change.
+        return Math.max(store.lastEntry(), node.snapshotIndex());
     }
 
     @Override
