@@ -30,6 +30,7 @@ import org.testcontainers.utility.MountableFile;
 record Container(GenericContainer<?> handle, String name) {
     private static final Duration EXEC_LIMIT = Duration.ofMinutes(5);
     private static final int STOP_SECONDS = 180;
+    private static final int DEFAULT_CPU_SHARES = 1024;
     /// As `docker exec` reports an error of the engine.
     private static final int NOT_EXECUTED = 125;
 
@@ -119,6 +120,14 @@ record Container(GenericContainer<?> handle, String name) {
         return DockerEngine.client().containerDiffCmd(id()).exec().stream()
                 .map(ChangeLog::getPath)
                 .toList();
+    }
+
+    /// Gives the container this multiple of another container's CPU time while the cores are busy.
+    void weighCpu(int factor) {
+        DockerEngine.client()
+                .updateContainerCmd(id())
+                .withCpuShares(factor * DEFAULT_CPU_SHARES)
+                .exec();
     }
 
     /// Stops the container gracefully and keeps its files.

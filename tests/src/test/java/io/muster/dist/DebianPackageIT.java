@@ -75,7 +75,12 @@ class DebianPackageIT extends OnSystemdMachines {
     @Test
     void thePackageIsInstalledBootedThreeTimesAndPurged() {
         String before = machine.shell(FILES);
-        machine.shell("MUSTER_AOT_CACHE= dpkg --install /tmp/muster.deb >/dev/null");
+        // The training for the AOT cache has time limits, and the machines of other tests compete for the cores.
+        machine.weighCpu(4);
+        String installation = machine.shell("MUSTER_AOT_CACHE= dpkg --install /tmp/muster.deb 2>&1");
+        machine.weighCpu(1);
+        assertEquals(
+                0, machine.exec("sh", "-c", "ls /opt/muster/cds/member-*.aot").exitCode(), installation);
         assertEquals(
                 "",
                 machine.exec("systemd-analyze", "verify", "etcd.service", "etcd2.service", "discovery-server.socket")
